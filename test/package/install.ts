@@ -36,6 +36,8 @@ const OTHERS = [
   '@rollup/plugin-node-resolve@16',
   'webpack@5',
   'eslint@9',
+  'mock-fs@5',
+  'sinon@21',
 ];
 
 export default async function install(project: TestProject): Promise<() => Promise<void>> {

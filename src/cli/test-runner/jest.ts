@@ -6,8 +6,17 @@ import { checkImportOptions, type LuaTestOptions } from '../../script-tools/scri
 import { servers } from '../../test-tools/testing/global-servers.ts';
 import { redirectRunner } from '../../test-tools/testing/redirect.ts';
 import { setUp, setUpBeforeJest30 } from '../../test-tools/testing/runner/jest-hooks.ts';
-import { addToJestConfig, resolveTidelockFile } from '../../test-tools/testing/runner-config.ts';
+import { addRedirect, removeRuntime } from '../../test-tools/testing/runner/jest-redirect.ts';
+import { warnIfUnused } from '../../test-tools/testing/runner/jest-unused.ts';
+import { resolveTidelockFile } from '../../test-tools/testing/runner-config.ts';
 import { getTestEngine } from '../../test-tools/testing/setup.ts';
+import {
+  checkInlineProject,
+  type JestConfig,
+  listConfigDirectories,
+  locateProject,
+  mapConfig,
+} from './jest-config.ts';
 
 /**
  * The engine that serves `REDIS_URL`. Use it to seed or inspect data without a client.
@@ -46,6 +55,7 @@ export interface JestOptions extends LuaTestOptions {
  * Unlike a setup file, this also covers `projects` and `globalSetup`. It also lets you import `.lua` files as typed
  * functions, and adds your scripts to `--coverage`.
  *
+ * @param config an object, a promise, or a function such as the one from `next/jest`. The result has the same form.
  * @throws TypeError if `projects` lists a path. Call this function in that project's own configuration instead.
  * @example
  * ```ts
@@ -61,12 +71,28 @@ export function withTidelock<Config extends object>(
 ): Config {
   checkImportOptions(importOptions);
   warnOfNonBooleans({ redirect, shareCode, luaCoverage });
-  const extended = addLuaImports(
-    redirect ? addToJestConfig(config, shareCode) : config,
-    resolveTidelockFile('jest-transformer.cjs'),
-    importOptions,
-  );
-  if (luaCoverage) addLuaCoverage(process.env, config);
+  const directories = listConfigDirectories(withTidelock);
+  const transformer = resolveTidelockFile('jest-transformer.cjs');
+  const extend = (given: JestConfig): JestConfig => {
+    const location = locateProject(given, directories);
+    const own: JestConfig = redirect ? addRedirect(given, location.preset, shareCode) : removeRuntime(given);
+    return given.projects?.length
+      ? { ...own, projects: given.projects.map(extendProject) }
+      : addLuaImports(own, { ...location, transformer }, importOptions);
+  };
+  const extendProject = (project: string | JestConfig): string | JestConfig => {
+    if (typeof project !== 'string') return extend(checkInlineProject(project));
+    if (!redirect) return project;
+    throw new TypeError(
+      `withTidelock() can't change the Jest project '${project}', so its clients would connect to real servers. ` +
+        "Call withTidelock() in each project's own configuration instead of in the root configuration.",
+    );
+  };
+  const extended = mapConfig(config, (root) => {
+    if (luaCoverage) addLuaCoverage(process.env, root);
+    return extend(root);
+  });
+  warnIfUnused(redirect);
   // Jest runs `globalSetup` and `globalTeardown` in the process that loads its configuration.
   if (redirect) redirectRunner(process.env);
   return extended as Config;

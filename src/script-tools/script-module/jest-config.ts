@@ -1,6 +1,5 @@
 /** Adds `.lua` imports to a Jest configuration. */
-import { createRequire } from 'node:module';
-import { isAbsolute, join, resolve } from 'node:path';
+import { isAbsolute, resolve } from 'node:path';
 import { findFiles, JAVASCRIPT_FILES } from '../project/file/find-files.ts';
 import { findReferencedLuaFiles } from '../project/file/lua-imports.ts';
 import { LuaImporter, readImportedScript } from './lua-import.ts';
@@ -13,7 +12,6 @@ interface JestConfig {
   readonly moduleFileExtensions?: readonly string[];
   readonly coveragePathIgnorePatterns?: readonly string[];
   readonly dependencyExtractor?: string;
-  readonly projects?: readonly (string | JestConfig)[];
 }
 
 /** Jest's defaults, which setting an option replaces. */
@@ -23,27 +21,24 @@ const JEST_DEFAULTS = {
   coveragePathIgnorePatterns: ['/node_modules/'],
 };
 
-/**
- * Returns the configuration unchanged if the project has no Lua files, or already transforms them.
- * @param transformer the path of the built jest-transformer.ts
- */
+interface JestProject {
+  /** The likeliest root directory. */
+  readonly root: string;
+  /** The settings of the preset, or `undefined` if it can't be loaded. */
+  readonly preset: JestConfig | undefined;
+  /** The path of the built jest-transformer.ts. */
+  readonly transformer: string;
+}
+
+/** Returns the configuration unchanged if the project has no Lua files, or already transforms them. */
 export function addLuaImports(
   config: JestConfig,
-  transformer: string,
+  project: JestProject,
   options: LuaImportOptions,
 ): JestConfig {
-  if (config.projects !== undefined)
-    return {
-      ...config,
-      projects: config.projects.map((each) =>
-        typeof each === 'string' ? each : addLuaImports(each, transformer, options),
-      ),
-    };
-  // A relative rootDir starts at the configuration file, whose path Jest doesn't tell us.
-  const root = config.rootDir !== undefined && isAbsolute(config.rootDir) ? config.rootDir : process.cwd();
-  const luaFiles = findFiles(['**/*.lua'], { root }).map((name) => resolve(root, name));
+  const { preset, transformer } = project;
+  const { root, luaFiles } = findLuaFiles(config, project.root);
   if (luaFiles.length === 0) return config;
-  const preset = readPreset(config.preset, root);
   const inherited = { ...JEST_DEFAULTS, ...preset, ...config };
   const transforms = { ...preset?.transform, ...config.transform };
   if (Object.keys(transforms).some((pattern) => new RegExp(pattern).test('/script.lua'))) return config;
@@ -63,18 +58,13 @@ export function addLuaImports(
   };
 }
 
-/** Returns the settings of a preset, or undefined if it can't be loaded synchronously. Jest reports a missing one. */
-function readPreset(name: string | undefined, root: string): JestConfig | undefined {
-  if (name === undefined) return {};
-  const base = name.replace('<rootDir>', root);
-  for (const specifier of [`${base}/jest-preset`, `${base}/jest-preset.cjs`, base]) {
-    try {
-      return createRequire(join(root, 'package.json'))(specifier);
-    } catch {
-      // Try the next form of a preset's name.
-    }
+/** Searches the working directory first, because tests often import scripts from outside a relative `rootDir`. */
+function findLuaFiles({ rootDir = '' }: JestConfig, projectRoot: string) {
+  for (const root of new Set([isAbsolute(rootDir) ? rootDir : process.cwd(), projectRoot])) {
+    const luaFiles = findFiles(['**/*.lua'], { root }).map((name) => resolve(root, name));
+    if (luaFiles.length > 0) return { root, luaFiles };
   }
-  return undefined;
+  return { root: projectRoot, luaFiles: [] };
 }
 
 /** ts-jest type-checks a file before Jest transforms its imports, so their declaration files must already exist. */

@@ -43,7 +43,7 @@ function fileOf(frame: NodeJS.CallSite | undefined): string {
  * Captures the call stack. Uses the main realm's `Error`, because the test sandbox that loaded this file may have been
  * torn down.
  */
-function captureFrames(above: CallableFunction, limit: number): readonly NodeJS.CallSite[] {
+export function captureFrames(above: CallableFunction, limit: number): readonly NodeJS.CallSite[] {
   const { Error: MainError, Object: MainObject } = mainGlobal;
   const { prepareStackTrace, stackTraceLimit } = MainError;
   try {

@@ -2,6 +2,14 @@
 import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
+import { threadId } from 'node:worker_threads';
+import { oncePerProcess } from '../intercept/base/realm.ts';
+import {
+  appendToRunFile,
+  findRunDirectory,
+  readRunFile,
+  setRunDirectory,
+} from '../intercept/base/run-directory.ts';
 
 /** Returns the absolute path of a built file, which also works in a project that doesn't depend on tidelock itself. */
 export function resolveTidelockFile(name: string): string {
@@ -26,28 +34,16 @@ export function hasVitestWorkspace({
   );
 }
 
-export interface JestConfig {
-  readonly setupFiles?: readonly string[];
-  readonly projects?: readonly (string | JestConfig)[];
-}
-
-/**
- * @param shareCode whether the test files of a worker share the engine's code
- * @throws TypeError if a project is listed by its path
- */
-export function addToJestConfig<Config extends object>(config: Config, shareCode: boolean): Config {
-  const { setupFiles, projects } = config as JestConfig;
-  const addToProject = (project: string | JestConfig): JestConfig => {
-    if (typeof project !== 'string') return addToJestConfig(project, shareCode);
-    throw new TypeError(
-      `withTidelock() can't change the Jest project '${project}', so its clients would connect to real servers. ` +
-        "Call withTidelock() in each project's own configuration instead of in the root configuration.",
-    );
-  };
-  const registering = prependFile(resolveTidelockFile('register.cjs'), setupFiles);
-  return {
-    ...config,
-    setupFiles: shareCode ? prependFile(resolveTidelockFile('jest-setup.cjs'), registering) : registering,
-    ...(projects && { projects: projects.map(addToProject) }),
-  };
+/** Says that tidelock has overridden one of the user's settings. Of all the workers in a run, only the first prints it. */
+export function announceOverride(action: string): void {
+  oncePerProcess(action, () => {
+    const { TIDELOCK_RUN } = process.env;
+    if (TIDELOCK_RUN && findRunDirectory() === undefined) setRunDirectory(TIDELOCK_RUN);
+    const [file, claim] = [action.replace(/\W+/g, '-'), `${process.pid} ${threadId}\n`];
+    appendToRunFile(file, claim);
+    if ((readRunFile(file) ?? claim).startsWith(claim))
+      process.stderr.write(
+        `tidelock ${action}, so that tests can't reach your real Redis. If they should, pass { redirect: false }.\n`,
+      );
+  });
 }

@@ -2,8 +2,10 @@
  * The Vite plugins and the global setup that add `tidelock/register` to Vitest's projects. The plugin covers the
  * configuration that lists it, and the root configuration covers every project that doesn't opt out.
  */
+import { relative } from 'node:path';
 import { redirectRunner, runnerVariables, withoutRunnerRedirect } from '../redirect.ts';
-import { hasVitestWorkspace, prependFile, resolveTidelockFile } from '../runner-config.ts';
+import { announceOverride, hasVitestWorkspace, prependFile, resolveTidelockFile } from '../runner-config.ts';
+import { onceProjectsExist } from './vitest-nested.ts';
 
 const REDIRECT_PLUGIN = 'tidelock:redirect';
 const OPT_OUT_PLUGIN = 'tidelock:no-redirect';
@@ -11,41 +13,70 @@ const OPT_OUT_PLUGIN = 'tidelock:no-redirect';
 const NODE_POOLS = ['forks', 'threads', 'vmForks', 'vmThreads', 'child_process', 'experimentalVmThreads'];
 /** Private methods of a project in Vitest 3.1 to 5. Without them, its global setup stays redirected. */
 const GLOBAL_SETUP_METHODS = ['_initializeGlobalSetup', '_teardownGlobalSetup'];
+/** The entry of Vite's `env` through which nested projects inherit the name of their parent's plugin. */
+const PARENT_PLUGIN_KEY = '__TIDELOCK_PARENT_PLUGIN__';
 
 type Plugin = { readonly name: string } & Record<string, unknown>;
 
 interface TestConfig {
   setupFiles?: string | string[];
   globalSetup?: string | string[];
+  readonly sequence?: { setupFiles?: string };
+  readonly projects?: unknown;
   readonly pool?: unknown;
   readonly browser?: { readonly enabled?: boolean };
 }
 
+interface ViteConfig {
+  readonly root: string;
+  readonly plugins: readonly { readonly name: string }[];
+  readonly env?: Record<string, string>;
+  readonly server: { readonly fs: { readonly allow: string[] } };
+  readonly test?: TestConfig;
+  /** Private. Before Vitest 5, the root's settings, merged with those given to `createVitest`. */
+  readonly _vitest?: TestConfig;
+}
+
 interface Project {
   readonly config: TestConfig;
-  readonly vite: { readonly config: { readonly plugins: readonly { readonly name: string }[] } };
+  readonly vite: { readonly config: ViteConfig };
 }
 
 interface Vitest extends Pick<Project, 'vite'> {
+  readonly version?: string;
+  readonly config?: TestConfig;
   readonly projects: readonly Project[];
   /** Private. `getRootProject` throws while the plugins are being configured. */
   _ensureRootProject?(): Project;
 }
 
 export function redirectPlugin(): Plugin {
+  let isVitest = false;
   return {
     name: REDIRECT_PLUGIN,
     enforce: 'pre',
-    config(config: { test?: TestConfig }): void {
-      if (process.env.VITEST === undefined) return;
-      const test = (config.test ??= {});
-      updateSetupFiles(test, true);
-      test.globalSetup = prependFile(resolveTidelockFile('vitest-plugin.js'), test.globalSetup);
+    config(config: { test?: TestConfig; readonly plugins?: readonly unknown[] }): void {
+      // `createVitest` doesn't set the variable, but it adds Vitest's own plugins.
+      const plugins = (config.plugins ?? []).flat() as readonly (Partial<Plugin> | undefined)[];
+      isVitest =
+        process.env.VITEST !== undefined || plugins.some((each) => each?.name?.startsWith('vitest:'));
+      if (!isVitest) return;
+      updateSetupFiles((config.test ??= {}), true);
+      addGlobalSetup(config.test);
+    },
+    configResolved(config: ViteConfig): void {
+      if (!isVitest) return;
+      // Under jsdom or happy-dom, Vite only serves the files inside the workspace.
+      config.server.fs.allow.push(resolveTidelockFile('.').replaceAll('\\', '/'));
+      passToNestedProjects(config);
     },
     // Global setup files run in this process. A project that `--project` filters out doesn't get as far as this hook,
     // although Vitest 5 resolves its configuration.
-    configureServer(): void {
-      if (process.env.VITEST !== undefined) redirectRunner(process.env);
+    configureServer({ config }: Project['vite']): void {
+      if (!isVitest) return;
+      redirectRunner(process.env);
+      if (addGlobalSetup(config._vitest ?? config.test ?? {}))
+        announceOverride('restored its entry in globalSetup');
     },
     configureVitest: isolateGlobalSetups,
   };
@@ -53,14 +84,67 @@ export function redirectPlugin(): Plugin {
 
 /** Marks a project that keeps its real servers, even if the root configuration has the plugin. */
 export function optOutPlugin(): Plugin {
-  // Vitest doesn't call this hook for the plugins of a root configuration that has projects.
-  return { name: OPT_OUT_PLUGIN, enforce: 'pre', configureVitest: isolateGlobalSetups };
+  return {
+    name: OPT_OUT_PLUGIN,
+    enforce: 'pre',
+    configResolved: passToNestedProjects,
+    // Vitest doesn't call this hook for the plugins of a root configuration that has projects.
+    configureVitest: isolateGlobalSetups,
+  };
+}
+
+function passToNestedProjects(config: ViteConfig): void {
+  const isProject = config.plugins.some(({ name }) => name === 'vitest:project');
+  if (!isProject || config.test?.projects === undefined || config.env === undefined) return;
+  config.env[PARENT_PLUGIN_KEY] = findOwnPlugin(config) ?? '';
+  onceProjectsExist(config.root, (vitest: Vitest) => {
+    const covered = vitest.projects.filter((project) => isCovered(project, vitest));
+    for (const project of covered) addGlobalSetup(project.config);
+    if (covered.length > 0) redirectRunner(process.env);
+    isolateGlobalSetups({ vitest });
+  });
 }
 
 /** The last plugin decides, so that a configuration overrides the one that it extends. Both plugins are `pre` for that. */
-function isCovered(project: Project, vitest: Vitest): boolean {
-  const names = [vitest, project].flatMap(({ vite }) => vite.config.plugins.map(({ name }) => name));
-  return names.findLast((name) => name === REDIRECT_PLUGIN || name === OPT_OUT_PLUGIN) === REDIRECT_PLUGIN;
+function findOwnPlugin({ plugins }: ViteConfig): string | undefined {
+  return plugins.findLast(({ name }) => name === REDIRECT_PLUGIN || name === OPT_OUT_PLUGIN)?.name;
+}
+
+function isCovered({ vite: { config } }: Project, vitest: Vitest): boolean {
+  const own = findOwnPlugin(config);
+  const inherited = [config.env?.[PARENT_PLUGIN_KEY], findOwnPlugin(vitest.vite.config)];
+  return own === undefined ? inherited.includes(REDIRECT_PLUGIN) : own === REDIRECT_PLUGIN;
+}
+
+/** Adds {@link setup}, and returns whether it was missing. */
+function addGlobalSetup(config: TestConfig): boolean {
+  const file = resolveTidelockFile('vitest-plugin.js');
+  if (listsFile(config.globalSetup, file)) return false;
+  config.globalSetup = prependFile(file, config.globalSetup);
+  return true;
+}
+
+/** Vitest rewrites Windows paths with forward slashes. */
+function listsFile(option: string | readonly string[] | undefined, file: string): boolean {
+  return [option ?? []].flat().some((each) => relative(each, file) === '');
+}
+
+/** Applies the plugin to a project's final configuration, which other plugins and Vitest's API may have changed. */
+function enforceSetupFiles(project: Project, vitest: Vitest): void {
+  const { config, vite } = project;
+  const hasFile = () => listsFile(config.setupFiles, resolveTidelockFile('vitest-register.js'));
+  const hadFile = hasFile();
+  updateSetupFiles(config, isCovered(project, vitest));
+  if (!hasFile()) return;
+  // A project that inherits the plugin, or shares its parent's server, has never had the file.
+  const isOwnConfig = vite.config.test !== undefined && vite.config.test.projects === undefined;
+  if (!hadFile && isOwnConfig && findOwnPlugin(vite.config))
+    announceOverride('restored its entry in setupFiles');
+  // Before Vitest 5, the root's setting applies to all projects.
+  const { sequence } = (Number.parseInt(vitest.version ?? '', 10) < 5 && vitest.config) || config;
+  if (sequence?.setupFiles !== 'parallel' || config.setupFiles?.length === 1) return;
+  sequence.setupFiles = 'list';
+  announceOverride('runs your setup files in order instead of in parallel');
 }
 
 /** Adds or removes the plugin's own setup file. A `tidelock/register` that the user has listed stays. */
@@ -100,9 +184,8 @@ function isolateGlobalSetups({ vitest }: { readonly vitest: Vitest }): void {
  * but its global setup always runs, and can reach them all. By then, other plugins have chosen their pools. @internal
  */
 export function setup({ vitest, config: root }: SetupContext = {}): void {
-  for (const project of vitest?.projects ?? [])
-    updateSetupFiles(project.config, vitest !== undefined && isCovered(project, vitest));
-  if (vitest === undefined && hasVitestWorkspace(root))
+  if (vitest !== undefined) for (const project of vitest.projects) enforceSetupFiles(project, vitest);
+  else if (hasVitestWorkspace(root))
     process.emitWarning(
       'tidelock needs Vitest 3 or later to redirect the projects of a workspace. ' +
         "Add the plugin to each project's own configuration, or its clients connect to real servers.",

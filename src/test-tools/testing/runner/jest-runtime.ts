@@ -1,0 +1,46 @@
+/**
+ * The `runtime` that `withTidelock` gives Jest. Jest creates it from the final configuration, just before it runs the
+ * setup files. So a preset, `--setupFiles` or a configuration that spreads ours can't remove our files or run before them.
+ */
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { tryOrUndefined } from '../../../base/error.ts';
+import { announceOverride, prependFile, resolveTidelockFile } from '../runner-config.ts';
+
+/** Jest freezes this object, but not its arrays. */
+interface ProjectConfig {
+  readonly rootDir: string;
+  readonly runner: string;
+  readonly testRunner: string;
+  readonly setupFiles: string[];
+}
+
+/**
+ * Returns a constructor that repairs the configuration, and then creates the actual runtime.
+ * @param userRuntime the value of the user's own `runtime` option
+ */
+export function wrapRuntime(userRuntime?: string) {
+  return function Runtime(config: ProjectConfig, ...others: unknown[]): object {
+    putSetupFilesFirst(config.setupFiles);
+    const loaded =
+      userRuntime === undefined
+        ? requireJestRuntime(config)
+        : createRequire(join(config.rootDir, 'package.json'))(userRuntime.replace(/^<rootDir>/, './'));
+    return new (loaded.default ?? loaded)(config, ...others);
+  };
+}
+
+function putSetupFilesFirst(setupFiles: string[]): void {
+  const [sharing, register] = [resolveTidelockFile('jest-setup.cjs'), resolveTidelockFile('register.cjs')];
+  if (!setupFiles.includes(register)) announceOverride('restored its entry in setupFiles');
+  const files = prependFile(register, setupFiles);
+  setupFiles.splice(0, setupFiles.length, ...(files.includes(sharing) ? prependFile(sharing, files) : files));
+}
+
+/** Follows Jest's own dependencies, so that it also works with pnpm and with several copies of Jest. */
+function requireJestRuntime({ runner, testRunner }: ProjectConfig) {
+  const dependent = tryOrUndefined(() => createRequire(runner).resolve('jest-runner')) ?? testRunner;
+  return createRequire(dependent)('jest-runtime');
+}
+
+export default wrapRuntime();

@@ -1,0 +1,86 @@
+/** The built package under the mocks of Jest, node:test, Sinon and mock-fs. test/test-tools/testing/clock covers Vitest's. */
+import { expect, it } from 'vitest';
+import { APP, run, tool, write } from './run.ts';
+
+const SHARED = `
+  const assert = require('node:assert');
+  const [mockFs, sinon] = [require('mock-fs'), require('sinon')];
+  const { servers } = require('tidelock/register');
+  const [redis, other] = [1, 2].map(() => new (require('ioredis'))('redis://mocks.invalid'));
+  const engine = servers.at('mocks.invalid');
+  const timesOut = async (advance) => {
+    const popped = redis.blpop('jobs', 3600);
+    await other.ping();
+    advance(7_200_000);
+    assert.equal(await popped, null);
+  };
+  test('mock-fs', async () => {
+    await Promise.all([redis.ping(), other.ping()]);
+    mockFs({}, { createCwd: false, createTmp: false });
+    try {
+      assert.equal(await redis.pfadd('visitors', 'a') + await redis.eval('return 7 --' + process.pid, 0), 8);
+      assert.equal(require('node:fs').readdirSync('/').length, 0);
+    } finally {
+      mockFs.restore();
+    }
+    await redis.flushall();
+  });
+  test("Sinon's stubs", async () => {
+    await redis.set('session', 'alice', 'EX', 60);
+    const later = Date.now() + 120_000;
+    const now = sinon.stub(Date, 'now');
+    now.onFirstCall().returns(later);
+    const seen = [engine.call('EXISTS', 'session'), now.returns(later) && engine.call('EXISTS', 'session'), now.callCount];
+    now.restore();
+    assert.equal(seen.join(), '1,0,0');
+  });`;
+
+it("the servers follow Jest's fake timers, and ignore its stubs", async () => {
+  write(
+    'mocks.jest.cjs',
+    `${SHARED}
+    afterEach(() => jest.restoreAllMocks().useRealTimers());
+    test('fake timers', async () => {
+      jest.useFakeTimers();
+      await redis.set('session', 'alice', 'EX', 3600);
+      expect(jest.getTimerCount()).toBe(0);
+      jest.runAllTimers();
+      expect(await redis.dbsize()).toBe(1);
+      await timesOut(jest.advanceTimersByTime);
+      expect(await redis.dbsize()).toBe(0);
+    });
+    test('legacy fake timers', () => jest.useFakeTimers({ legacyFakeTimers: true }) && timesOut(jest.advanceTimersByTime));
+    test('stubs', async () => {
+      const stubs = [[Date, 'now'], [performance, 'now'], [Math, 'random'], [global, 'setTimeout']].map((each) => jest.spyOn(...each).mockReturnValueOnce(0));
+      await redis.set('session', 'alice', 'EX', 3600);
+      await redis.blpop('jobs', 0.001);
+      for (const stub of stubs) expect(stub).not.toHaveBeenCalled();
+      jest.restoreAllMocks().spyOn(global, 'Date').mockImplementation(() => ({}));
+      expect(await redis.get('session')).toBe('alice');
+    });`,
+  );
+  const config = write(
+    'mocks.config.cjs',
+    "module.exports = require('tidelock/jest').withTidelock({ transform: {}, testRegex: 'mocks.jest.cjs$' });",
+  );
+  expect(await run(APP, process.execPath, tool('jest/bin/jest.js'), '--config', config)).toMatch(
+    /Tests: +5 passed/,
+  );
+});
+
+it("the servers follow node:test's fake timers", async () => {
+  const file = write(
+    'mocks.node.cjs',
+    `const { test } = require('node:test'); ${SHARED}
+    test('fake timers', async ({ mock: { timers } }) => {
+      timers.enable({ apis: ['setTimeout', 'Date'], now: Date.now() });
+      await redis.set('session', 'alice', 'EX', 3600);
+      setTimeout(() => {}, 500);
+      timers.runAll();
+      assert.equal(await redis.dbsize(), 1);
+      await timesOut((ms) => timers.tick(ms));
+      assert.equal(await redis.dbsize(), 0);
+    });`,
+  );
+  expect(await run(APP, process.execPath, file)).toMatch(/pass 3/);
+});
