@@ -35,7 +35,7 @@ export interface ServersOptions extends ServerSettings {
    * With `'test'`, the servers follow your fake timers and `Date`, so setting a later date expires keys. With `'real'`,
    * they ignore both, as a real Redis does.
    *
-   * @defaultValue the value of `TIDELOCK_CLOCK`, or else `'test'`
+   * @defaultValue the value of `TIDELOCK_SERVER_CLOCK`, or else `'test'`
    */
   readonly clock?: 'test' | 'real';
 }
@@ -62,7 +62,7 @@ export class ServersConfig {
     const {
       addresses,
       passthrough = [],
-      clock = checkOneOf('TIDELOCK_CLOCK', environment.TIDELOCK_CLOCK || 'test', CLOCKS),
+      clock = checkOneOf('TIDELOCK_SERVER_CLOCK', environment.TIDELOCK_SERVER_CLOCK || 'test', CLOCKS),
       ...shared
     } = { ...readOptionsFromEnvironment(variables), ...options };
     for (const [name, list] of Object.entries({ addresses: addresses ?? [], passthrough }))

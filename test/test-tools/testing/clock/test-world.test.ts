@@ -123,19 +123,22 @@ describe.each<[string, (atMs: number) => unknown]>([
     expect(await expired).toBe('session');
   });
 
-  it.each(['the option', 'TIDELOCK_CLOCK'])('has no effect if %s selects the real clock', async (way) => {
-    if (way === 'TIDELOCK_CLOCK') vi.stubEnv(way, 'real');
-    const { redis } = await start(way === 'the option' ? { clock: 'real' } : {});
-    await redis.set('session', 'alice', 'PX', HOUR_MS);
-    setDate(Date.now() + 2 * HOUR_MS);
-    expect([await redis.blpop('jobs', 0.001), await redis.get('session')]).toEqual([null, 'alice']);
-  });
+  it.each(['the option', 'TIDELOCK_SERVER_CLOCK'])(
+    'has no effect if %s selects the real clock',
+    async (way) => {
+      if (way === 'TIDELOCK_SERVER_CLOCK') vi.stubEnv(way, 'real');
+      const { redis } = await start(way === 'the option' ? { clock: 'real' } : {});
+      await redis.set('session', 'alice', 'PX', HOUR_MS);
+      setDate(Date.now() + 2 * HOUR_MS);
+      expect([await redis.blpop('jobs', 0.001), await redis.get('session')]).toEqual([null, 'alice']);
+    },
+  );
 });
 
 it('rejects an unknown clock', () => {
   expect(() => new Servers().configure({ clock: 'manual' as never })).toThrow(/clock .*test, real/);
-  vi.stubEnv('TIDELOCK_CLOCK', 'yes');
-  expect(() => new Servers()).toThrow(/TIDELOCK_CLOCK .*test, real/);
+  vi.stubEnv('TIDELOCK_SERVER_CLOCK', 'yes');
+  expect(() => new Servers()).toThrow(/TIDELOCK_SERVER_CLOCK .*test, real/);
 });
 
 it.each<[string, object, string, unknown]>([
