@@ -9,7 +9,7 @@ import type { Verdict } from '../error.ts';
 import { sleep, type Waker, wakerOf } from '../scheduling/sleep.ts';
 import { areClientsClosed, areClientsReconnecting, type QuorumContext } from '../voting/quorum-context.ts';
 import { type RoundParams, RoundRunner, type RoundTerms } from '../voting/round-runner.ts';
-import { askForBlocker, withServerHealth } from '../wait/blocker.ts';
+import { askForBlocker, mayBeOtherKeysOutage, withServerHealth } from '../wait/blocker.ts';
 import type { Caller } from '../wait/caller.ts';
 import { NO_TURN, type Turn, type TurnHolder } from '../wait/local-queue.ts';
 import type { LockQueue } from '../wait/queue-entry.ts';
@@ -127,7 +127,7 @@ export class ExclusiveKind implements LockKind {
 
   /** Whether a caller that gives up must ask who holds the lock. A sharded server's health says little about one hash slot. */
   protected get needsHolderQuery(): boolean {
-    return this.context.batchers.some(({ isSharded }) => isSharded);
+    return this.context.batchers.some(({ isSharded }) => isSharded) || mayBeOtherKeysOutage(this.caller);
   }
 
   /** Returns whoever is ahead of the caller in this process. */

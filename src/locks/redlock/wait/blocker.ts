@@ -9,6 +9,8 @@ import { verdictOf } from '../voting/round-runner.ts';
 import type { Caller } from './caller.ts';
 import type { TurnHolder } from './local-queue.ts';
 
+const KEY_ERROR = /\b(WRONGTYPE|NOPERM)\b/;
+
 /** Adds what the servers' health says to what the caller and whoever is ahead of it know. */
 export function withServerHealth(caller: Caller, ahead: TurnHolder | undefined): TurnHolder {
   const holder = ahead?.describeHolder();
@@ -35,6 +37,12 @@ export async function askForBlocker(caller: Caller, ahead: TurnHolder | undefine
     },
     ({ verdicts }: LockUnavailable) => ({ describeHolder: () => undefined, describeOutage: () => verdicts }),
   );
+}
+
+/** Whether the servers' health shows an outage that may only concern another lock's key. Only asking them can tell. */
+export function mayBeOtherKeysOutage(caller: Caller): boolean {
+  const verdicts = findOutage(caller, Number.POSITIVE_INFINITY) ?? [];
+  return verdicts.some((verdict) => verdict.kind === 'down' && KEY_ERROR.test(verdict.cause.message));
 }
 
 /** Returns each server's verdict if too few of them work for a quorum. */

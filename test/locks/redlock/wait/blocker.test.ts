@@ -81,6 +81,19 @@ describe.each(KINDS)('%s', (_kind, names, options) => {
     expect(await contend(fixture, locks)).toEqual([true]);
   });
 
+  it.each(['this process', 'another process'])(
+    "reports contention with %s while another lock's key keeps causing errors",
+    async (holder) => {
+      const fixture = serviceFixture();
+      const locks = fixture.pod();
+      await (holder === 'this process' ? locks : fixture.pod()).acquire(names, { ...options, shared: false });
+      fixture.node.engine.call('HSET', 'lock:{other}', 'field', 1);
+      for (let ms = 50; ms < 3_000; ms += 100)
+        void fixture.pause(ms).then(() => locks.tryAcquire('other').catch(ignore));
+      expect(await contend(fixture, locks)).toEqual([true]);
+    },
+  );
+
   it.each([
     ['{job}', false],
     ['{other}', true],
