@@ -12,6 +12,7 @@ import { LockUnavailable } from './error.ts';
 import type { HeldLock } from './hold/held-lock.ts';
 import { lockScopes } from './hold/scope.ts';
 import { instanceTimeoutOf } from './option.ts';
+import { isSimulation } from './scheduling/async-context.ts';
 import { Latch } from './scheduling/latch.ts';
 import { sleep, wakerOf } from './scheduling/sleep.ts';
 import type { SharedServices } from './wait/caller.ts';
@@ -180,10 +181,11 @@ export class Shutdown {
     const consequence = this.isDraining
       ? 'The lock is left to expire. Exit now, or another process may start the same work beside it.'
       : 'The lock is released, so another process may start the same work beside it. Use close({ drainMs }) instead.';
-    warn(
-      'TIDELOCK_SHUTDOWN',
-      `close() timed out while work was still running under the lock on ${names.slice(0, MAX_NAMES_IN_WARNING).join(', ')}${more}. ${consequence}`,
-    );
+    if (!isSimulation(this.#services.context.settings.world))
+      warn(
+        'TIDELOCK_SHUTDOWN',
+        `close() timed out while work was still running under the lock on ${names.slice(0, MAX_NAMES_IN_WARNING).join(', ')}${more}. ${consequence}`,
+      );
     // A listener of one lock may release another.
     if (this.isDraining)
       for (const held of inUse) if (held.isHeld) held.abandon('was left to expire: close() timed out');

@@ -14,7 +14,7 @@ import { pauseLeftMs } from '../failure/advice.ts';
 import type { Lock } from '../lock.ts';
 import { type LockOptions, MAX_DURATION_MS, MIN_TTL_MS, resolveLockOptions } from '../option.ts';
 import type { Outcome, QuorumLocks } from '../quorum-locks.ts';
-import { isExploring } from '../scheduling/async-context.ts';
+import { isSimulation } from '../scheduling/async-context.ts';
 import { sleep } from '../scheduling/sleep.ts';
 import type { LockCallback } from '../using.ts';
 import { askQuorum } from '../voting/ask-all.ts';
@@ -81,8 +81,8 @@ export async function runOnce<T>(
 
 /** Warns of a run that makes all processes skip the job, because to them that looks normal. Returns a function that stops it. */
 function warnIfOverdue(world: World, name: string, periodMs: number): () => void {
-  // Another timer would change the race explorer's schedules.
-  if (isExploring()) return () => {};
+  // Another timer would also change the schedules that replay tokens refer to.
+  if (isSimulation(world)) return () => {};
   let timer: Timer;
   const waitFor = (ms: number) => {
     const onDue = () =>

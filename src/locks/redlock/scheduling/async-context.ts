@@ -7,6 +7,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { EXPLORING_KEY } from '../../../base/debug/exploration.ts';
 import { isCloudflareWorker } from '../../../base/platform/runtime.ts';
+import type { World } from '../../../base/world.ts';
 
 export interface AsyncContext {
   runInAsyncScope(callback: () => void): void;
@@ -18,6 +19,9 @@ const HAS_CONTEXTS = !isCloudflareWorker();
 
 /** The race explorer tells its callers apart by their contexts, so a change would alter its schedules. */
 export const isExploring = (): boolean => Reflect.get(globalThis, EXPLORING_KEY) === true;
+
+/** Whether the lab or the race explorer runs this code. Both cause outages and delays on purpose, so don't warn of those. */
+export const isSimulation = (world: World): boolean => world.isSimulated === true || isExploring();
 
 /** Returns the current context. This runs for every lock call, and `AsyncLocalStorage.snapshot` would also build a function. */
 export function captureContext(): AsyncContext {

@@ -6,6 +6,7 @@
 import { warn } from '../../../base/input/warning.ts';
 import type { Verdict } from '../error.ts';
 import { graceLeftMs, pauseLeftMs } from '../failure/advice.ts';
+import { isSimulation } from '../scheduling/async-context.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
 import { sleep, type Waker } from '../scheduling/sleep.ts';
 import { areClientsReconnecting, type QuorumContext } from '../voting/quorum-context.ts';
@@ -90,7 +91,7 @@ export class Outage implements Waker {
     const limitMs = pauseLeftMs(verdicts, quorum) > 0 ? LONG_GRACE_PERIOD_MS : LONG_OUTAGE_MS;
     if (!isReported && nowMs - sinceMs < limitMs) return;
     this.#reportedUntilMs = nowMs;
-    if (isReported) return;
+    if (isReported || isSimulation(settings.world)) return;
     const seconds = Math.round((nowMs - sinceMs) / 1_000);
     warn(
       'TIDELOCK_OUTAGE',

@@ -60,6 +60,7 @@ type State = 'running' | 'paused' | 'dead';
 
 export class Machine implements World, EventOwner {
   readonly name: string;
+  readonly isSimulated = true;
   readonly #timeline: Timeline;
   readonly #random: SeededRandom;
   readonly #wall: DriftingClock;
