@@ -13,7 +13,8 @@ const AVG_TTL_SAMPLE_COUNT = 1000;
 export function serverFields({ server }: Context): readonly InfoFields[] {
   const isValkey = server.compat.product === 'valkey';
   const mode = server.cluster === undefined ? 'standalone' : 'cluster';
-  const uptime = Math.floor((server.keyspace.nowMs() - server.identity.startedAtMs) / 1000);
+  // Redis subtracts whole seconds, so the uptime can be almost a second more than the time since the start.
+  const uptime = Math.floor(server.keyspace.nowMs() / 1000) - Math.floor(server.identity.startedAtMs / 1000);
   return [
     versionFields(server),
     { redis_git_sha1: '00000000', redis_git_dirty: 0, redis_build_id: 'tidelock' },

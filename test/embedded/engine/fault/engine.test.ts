@@ -22,6 +22,14 @@ const infoField = (engine: Engine, name: string) =>
   new RegExp(`${name}:(\\S+)`).exec(String(engine.call('INFO')))?.[1];
 
 describe('a restart', () => {
+  it('counts the uptime from the whole second in which it started, as Redis does', async () => {
+    const engine = new Engine({ clock: 'manual' });
+    engine.clock.advance(1_900);
+    await engine.restart();
+    engine.clock.advance(100);
+    expect(infoField(engine, 'uptime_in_seconds')).toBe('1');
+  });
+
   it('resets the uptime, and keeps TTLs, functions and the database of engine.call', async () => {
     const time = manualClock();
     const engine = new Engine({ clock: time });
