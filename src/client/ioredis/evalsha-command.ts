@@ -5,8 +5,11 @@
  * The client flattens the arguments and encodes the request again for each server, which takes longer than everything else
  * it does for a command. Here the arguments are already flat, and a request that goes to several servers is encoded once.
  */
+
+import { tryOrUndefined } from '../../base/error.ts';
 import type { Operand, ScriptCall } from '../transport/sender.ts';
 import { type CommandClass, type CommandOptions, socketOf } from './internals.ts';
+import { RequestEncoder } from './request-encoder.ts';
 
 /**
  * Creates the command object for one attempt of a call.
@@ -22,7 +25,6 @@ export type EvalshaFactory = (
 /** Matches the errors after which a cluster client resends a command that hasn't run. */
 const REDIRECTION_PATTERN = /^(?:MOVED|ASK|TRYAGAIN|CLUSTERDOWN) /;
 const COMMAND_NAME = 'evalsha';
-const ENCODED_COMMAND_NAME = encodeBulkHeader(COMMAND_NAME.length) + COMMAND_NAME;
 const NO_ARGUMENTS: readonly string[] = [];
 
 /** A request together with its RESP encoding, kept for reuse. */
@@ -57,6 +59,7 @@ function createFactory(Command: CommandClass): EvalshaFactory {
     if (isPlain) command.args = commandArgs;
     command.call = call;
     command.client = client;
+    command.isOnCluster = command.client.isCluster === true;
     command.text = shared?.resp;
     command.isUnanswered = false;
     return command;
@@ -70,18 +73,22 @@ function defineEvalshaClass(Command: CommandClass) {
   return class Evalsha extends Command {
     declare call: ScriptCall | undefined;
     declare client: { readonly isCluster?: boolean };
+    /** Read in advance, because a wrapper may throw by the time that a queued command is written. */
+    declare isOnCluster: boolean;
     /** The encoded request, if it is shared. */
     declare text: string | undefined;
     /** Whether the command has been written, and the server may have run it. */
     declare isUnanswered: boolean;
 
     /** @param socket ioredis 4 doesn't pass it */
-    override toWritable(socket: object = socketOf(this.client) ?? this.client): string | Buffer {
+    override toWritable(
+      socket: object = tryOrUndefined(() => socketOf(this.client)) ?? this.client,
+    ): string | Buffer {
       const { call } = this;
       if (call === undefined) return super.toWritable(socket);
       call.mayHaveRun ||= this.isUnanswered;
       this.isUnanswered = true;
-      if (this.client.isCluster) this.watchForRedirection();
+      if (this.isOnCluster) this.watchForRedirection();
       if (call.chooseCommand(socket) === 'EVALSHA') return this.text ?? super.toWritable(socket);
       return new Command('eval', [call.script.source, ...this.args.slice(1)]).toWritable(socket);
     }
@@ -107,30 +114,24 @@ function defineEvalshaClass(Command: CommandClass) {
 }
 
 /** Returns an encoder that reuses the encoding of an identical recent request. */
-function createCachingEncoder(): typeof encodeRequest {
+function createCachingEncoder() {
+  const encoder = new RequestEncoder();
+  const encode = (sha1: string, keys: readonly string[], scriptArgs: readonly string[]): EncodedRequest => {
+    const commandArgs = joinArguments(sha1, keys, scriptArgs);
+    return { sha1, keys, scriptArgs, commandArgs, resp: encoder.encode(commandArgs) };
+  };
   let last: EncodedRequest | undefined;
   // Cache the last two requests, because lock and release requests alternate.
   let before: EncodedRequest | undefined;
-  return (sha1, keys, args) => {
+  return (sha1: string, keys: readonly string[], args: readonly string[]) => {
     if (last === undefined || last.scriptArgs !== args || last.keys !== keys || last.sha1 !== sha1) {
       const again = before?.scriptArgs === args && before.keys === keys && before.sha1 === sha1;
-      [last, before] = [again ? before : encodeRequest(sha1, keys, args), last];
+      const next = again ? before : encode(sha1, keys, args);
+      before = last;
+      last = next;
     }
     return last as EncodedRequest;
   };
-}
-
-/**
- * Encodes a request as the client does, into a string that is later written as UTF-8. (The encoder in src/embedded/wire works on
- * bytes instead.)
- */
-function encodeRequest(sha1: string, keys: readonly string[], scriptArgs: readonly string[]): EncodedRequest {
-  const commandArgs = joinArguments(sha1, keys, scriptArgs);
-  let resp = encodeArguments(commandArgs, false);
-  // RESP lengths are in bytes. Nearly all requests are ASCII, so use the string lengths first, and only encode again
-  // with byte lengths if the result contains other characters.
-  if (Buffer.byteLength(resp) > resp.length) resp = encodeArguments(commandArgs, true);
-  return { sha1, keys, scriptArgs, commandArgs, resp };
 }
 
 /** Uses indexed loops, which are faster than `concat`, because that calls into V8's runtime. */
@@ -141,26 +142,4 @@ function joinArguments<Arg>(sha1: string, keys: readonly Arg[], args: readonly A
   for (let i = 0; i < keys.length; i++) joined[2 + i] = keys[i]!;
   for (let i = 0; i < args.length; i++) joined[2 + keys.length + i] = args[i]!;
   return joined;
-}
-
-/** The text between two arguments, by the length of the second. */
-const BULK_HEADER_BY_LENGTH = Array.from({ length: 256 }, (_, length) => encodeBulkHeader(length));
-
-function encodeBulkHeader(length: number): string {
-  return `\r\n$${length}\r\n`;
-}
-
-/** Uses `join`, which allocates one string. Concatenation would allocate one for each part, and then flatten them. */
-function encodeArguments(args: readonly string[], countsBytes: boolean): string {
-  const parts = new Array<string>(2 * args.length + 2);
-  parts[0] = `*${args.length + 1}${ENCODED_COMMAND_NAME}`;
-  for (let i = 0; i < args.length; i++) {
-    const arg = args[i]!;
-    const length = countsBytes ? Buffer.byteLength(arg) : arg.length;
-    parts[2 * i + 1] =
-      length < BULK_HEADER_BY_LENGTH.length ? BULK_HEADER_BY_LENGTH[length]! : encodeBulkHeader(length);
-    parts[2 * i + 2] = arg;
-  }
-  parts[2 * args.length + 1] = '\r\n';
-  return parts.join('');
 }

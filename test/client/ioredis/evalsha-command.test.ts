@@ -45,6 +45,18 @@ describe.each([
     );
   });
 
+  it('can be written after their wrapper has begun to throw', () => {
+    const { proxy, revoke } = Proxy.revocable({}, {});
+    const command = evalshaFactoryFor(Class as never)(
+      new ScriptCall(SCRIPT, [], []),
+      proxy,
+      { replyEncoding: 'utf8' },
+      true,
+    );
+    revoke();
+    expect(command.toWritable({})).toContain(SCRIPT.source);
+  });
+
   it("apply the client's keyPrefix to keys, but not to arguments", () => {
     const evalsha = evalshaFactoryFor(Class as never);
     const command = evalsha(

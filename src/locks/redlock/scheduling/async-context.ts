@@ -18,7 +18,7 @@ const UNCHANGED: AsyncContext = { runInAsyncScope: (callback) => callback() };
 const HAS_CONTEXTS = !isCloudflareWorker();
 
 /** The race explorer tells its callers apart by their contexts, so a change would alter its schedules. */
-export const isExploring = (): boolean => Reflect.get(globalThis, EXPLORING_KEY) === true;
+export const isExploring = (): boolean => (globalThis as Record<symbol, unknown>)[EXPLORING_KEY] === true;
 
 /** Whether the lab or the race explorer runs this code. Both cause outages and delays on purpose, so don't warn of those. */
 export const isSimulation = (world: World): boolean => world.isSimulated === true || isExploring();
