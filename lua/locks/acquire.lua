@@ -14,12 +14,12 @@
 --   broken message           a key contains something that is not a lock
 --- @include "part/record"
 if not is_checked then
-  return 'unchecked'
+  return tagged('unchecked')
 end
 
--- The fast path grants requests for one free resource, and leaves the others to `grant` below. It runs before any function
--- is created, which would double its time. It also writes the proposed token as it was received, because formatting a
--- number costs as much as reading a key.
+-- The fast path grants requests for one free resource, and leaves the others to `grant` below. It runs before the functions of
+-- `grant` are created, which would double its time. It also writes the proposed token as it was received, because
+-- formatting a number costs as much as reading a key.
 local answers, requests, granted, proposed, shown_high = {}, (#ARGV - 5) / 4, 0, 0, nil
 local is_usual = has_joined and not until_ms and #KEYS == 2 + 3 * requests
 -- SET NX alone isn't enough, because on Kvrocks it overwrites a key of another type, such as a shared lock.
@@ -52,7 +52,7 @@ if granted == requests then
   if shown_high then
     redis.call('HSET', record, 'high', shown_high)
   end
-  return proposed == requests and requests or table.concat(answers, '\n')
+  return proposed == requests and tag + requests or tagged(table.concat(answers, '\n'))
 end
 
 --- @include "part/refusal"
@@ -66,4 +66,4 @@ for i = 1, requests do
   key = last + 1
 end
 save_high()
-return table.concat(answers, '\n')
+return tagged(table.concat(answers, '\n'))

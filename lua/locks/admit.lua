@@ -36,21 +36,21 @@ local is_marked = mark
 local is_outside = not high or (is_quorum and mark and not kept[4] and not until_ms)
 if step == 'bootstrap' and is_outside and is_marked then
   local first = math.max(high or 0, reach > 0 and reach or now_ms())
-  return write('high', string.format('%.0f', first), 'run', run_now, 'begun', given)
+  return tagged(write('high', string.format('%.0f', first), 'run', run_now, 'begun', given))
 elseif step == 'quarantine' and is_outside then
   -- On a promoted replica, `since` is in the future, because the old master may still grant locks.
   local ends_ms = math.max(now_ms(), tonumber(kept[5]) or 0) + given
-  return write('high', kept[1] or 0, 'run', run_now, 'until', string.format('%.0f', ends_ms))
+  return tagged(write('high', kept[1] or 0, 'run', run_now, 'until', string.format('%.0f', ends_ms)))
 elseif step == 'recover' and until_ms and until_ms == tonumber(given) and now_ms() >= until_ms then
   local shown = string.format('%.0f', math.max(high or 0, reach, now_ms()))
   if is_quorum and not kept[4] then
     local ends_ms = (tonumber(kept[5]) or 0) + (tonumber(kept[6]) or 0)
     if ends_ms > now_ms() and not (kept[7] and kept[7] == kept[5]) then
       redis.call('HSET', KEYS[1], 'until', string.format('%.0f', ends_ms))
-      return 'unchanged'
+      return tagged('unchanged')
     end
     redis.call('HSET', KEYS[1], 'begun', 'later')
   end
-  return write('high', shown, 'floor', shown)
+  return tagged(write('high', shown, 'floor', shown))
 end
-return 'unchanged'
+return tagged('unchanged')

@@ -8,7 +8,7 @@
 -- Returns     a line for each request: as acquire.lua, or `lost` if the sender doesn't hold all resources
 --- @include "part/record"
 if not is_checked then
-  return 'unchecked'
+  return tagged('unchecked')
 end
 --- @include "part/refusal"
 --- @include "part/grant"
@@ -66,4 +66,4 @@ for arg = 6, #ARGV, 6 do
   key = key + 4 * ARGV[arg]
 end
 save_high()
-return table.concat(answers, '\n')
+return tagged(table.concat(answers, '\n'))

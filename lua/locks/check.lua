@@ -26,11 +26,11 @@ if client.skips_grace then
   date_for_older_versions(server, record, client)
   save(record)
   server.has_witness = server.needs_witness and write_witness(KEYS[2]) or server.has_witness
-  return 'checked ' .. signs_of(server) .. ' - - 0 0 - - - - -'
+  return tagged('checked ' .. signs_of(server) .. ' - - 0 0 - - - - -')
 end
 
 if needs_facts(server, record, client) then
-  return 'needs-facts - ' .. (server.own_id or '-') .. ' ' .. (record.since_ms and record.since or '-')
+  return tagged('needs-facts - ' .. (server.own_id or '-') .. ' ' .. (record.since_ms and record.since or '-'))
 end
 
 forget_unproven_date(server, record, client)
@@ -38,7 +38,7 @@ read_cluster(server)
 server.change = change_of(server, record, client)
 local grace = plan_grace(server, record, client)
 if client.is_sweep and not grace.is_lengthened and not server.change then
-  return 'checked - - - 0 0 - - - - -'
+  return tagged('checked - - - 0 0 - - - - -')
 end
 
 write_grace(server, record, client, grace)
@@ -47,7 +47,7 @@ local other_setup = compare_setups(server, record, client)
 write_process(server, record, client)
 set_expiry(server, record, client, grace)
 
-return table.concat({
+return tagged(table.concat({
   'checked',
   signs_of(server),
   server.id == '' and '-' or server.id,
@@ -59,4 +59,4 @@ return table.concat({
   info_field(server.cluster, 'cluster_current_epoch') or '-',
   grace.reason or '-',
   other_setup or '-',
-}, ' ')
+}, ' '))

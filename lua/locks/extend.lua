@@ -96,10 +96,10 @@ for arg = 6, #ARGV, 7 do
   local answer = extend(key, last, unpack(ARGV, arg + 1, arg + 6))
   if not answer then
     save_high()
-    return 'unchecked'
+    return tagged('unchecked')
   end
   answers[#answers + 1] = answer
   key = last + 1
 end
 save_high()
-return table.concat(answers, '\n')
+return tagged(table.concat(answers, '\n'))

@@ -24,13 +24,13 @@ if not high or (is_unproven and mark) then
     mark = run_now .. '|' .. table.concat(redis.call('TIME'), '.') .. '|' .. ARGV[4]
     redis.call('HSET', KEYS[1], 'mark', mark)
   end
-  return string.format('amnesiac %.0f %s', now_ms(), mark)
+  return tagged(string.format('amnesiac %.0f %s', now_ms(), mark))
 elseif is_unproven or (run_now ~= '' and run and run ~= '' and run ~= run_now) then
   -- The server may have lost locks, and check.lua hasn't started its grace period yet.
-  return string.format('quarantined 0 %.0f', high)
+  return tagged(string.format('quarantined 0 %.0f', high))
 elseif not until_ms then
-  return string.format('voting %.0f', high) .. (kept[5] and ' ' .. kept[5] or '')
+  return tagged(string.format('voting %.0f', high) .. (kept[5] and ' ' .. kept[5] or ''))
 elseif until_ms > now_ms() then
-  return string.format('quarantined %.0f %.0f', until_ms - now_ms(), high)
+  return tagged(string.format('quarantined %.0f %.0f', until_ms - now_ms(), high))
 end
-return string.format('unrecovered %.0f %.0f', until_ms, high)
+return tagged(string.format('unrecovered %.0f %.0f', until_ms, high))

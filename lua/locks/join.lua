@@ -5,7 +5,7 @@
 -- Returns     a line for each request, as acquire.lua. The client doesn't count it as a vote
 --- @include "part/record"
 if not is_checked then
-  return 'unchecked'
+  return tagged('unchecked')
 end
 --- @include "part/refusal"
 --- @include "part/grant"
@@ -30,4 +30,4 @@ for arg = 6, #ARGV, 4 do
   key = last + 1
 end
 save_high()
-return table.concat(answers, '\n')
+return tagged(table.concat(answers, '\n'))

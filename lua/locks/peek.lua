@@ -7,7 +7,7 @@
 --   quarantined left_ms why              the lock is missing, but its holder may still reclaim it
 --- @include "part/record"
 if not is_checked then
-  return 'unchecked'
+  return tagged('unchecked')
 end
 --- @include "part/refusal"
 
@@ -41,4 +41,4 @@ local answers = {}
 for i = 3, #KEYS, 2 do
   answers[#answers + 1] = peek(KEYS[i], KEYS[i + 1])
 end
-return table.concat(answers, '\n')
+return tagged(table.concat(answers, '\n'))

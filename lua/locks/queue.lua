@@ -62,4 +62,4 @@ for arg = 4, #ARGV, 4 do
   end
   key = last + 1
 end
-return table.concat(answers, '\n')
+return tagged(table.concat(answers, '\n'))

@@ -32,4 +32,4 @@ for arg = 6, #ARGV, 3 do
   key = last + 1
 end
 save_high()
-return table.concat(answers, '\n')
+return tagged(table.concat(answers, '\n'))

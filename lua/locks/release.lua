@@ -105,4 +105,4 @@ for i = 1, (#ARGV - 7) / 4 do
   key = last + 1
 end
 save_high()
-return table.concat(answers, '\n')
+return tagged(table.concat(answers, '\n'))

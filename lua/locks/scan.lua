@@ -9,7 +9,7 @@
 
 -- `inspect` scans a thousand permits for a name that is rarely a semaphore's, and EXISTS is cheaper than MGET.
 if ARGV[3] == '-' and redis.call('EXISTS', unpack(KEYS, 3)) == 0 then
-  return 'permits current' .. string.rep(' 0', #KEYS - 2)
+  return tagged('permits current' .. string.rep(' 0', #KEYS - 2))
 end
 
 local own, words, has_older = ARGV[3], { 'permits', '' }, false
@@ -28,4 +28,4 @@ for _, entry in ipairs(own ~= '-' and redis.call('ZRANGE', KEYS[2], 0, 15) or {}
   has_older = has_older or string.sub(entry, 1, 1) ~= '+'
 end
 words[2] = has_older and 'older' or 'current'
-return table.concat(words, ' ')
+return tagged(table.concat(words, ' '))

@@ -8,6 +8,7 @@
 -- ARGV[1]     the period, ms
 -- ARGV[2]     `read`, or the due time to store
 -- Returns     `due next_due_ms` or `early` for a read, and otherwise `stored`
+--- @include "part/tag"
 --- @include "part/clock"
 
 local key, period_ms, next_ms = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2])
@@ -22,11 +23,11 @@ if next_ms then
   if next_ms > due_ms then
     store(next_ms)
   end
-  return 'stored'
+  return tagged('stored')
 elseif now >= due_ms - tolerance_ms then
-  return string.format('due %.0f', math.max(due_ms, now - tolerance_ms) + period_ms)
+  return tagged(string.format('due %.0f', math.max(due_ms, now - tolerance_ms) + period_ms))
 elseif due_ms > now + period_ms + 2 * tolerance_ms then
   -- No run with this period can have set that time, so the period has been shortened.
   store(now + period_ms - tolerance_ms)
 end
-return 'early'
+return tagged('early')

@@ -8,7 +8,7 @@
 -- Returns     a line for each request: `granted token`, `held ttl_ms counter waiting-writer`, or a refusal of acquire.lua
 --- @include "part/record"
 if not is_checked then
-  return 'unchecked'
+  return tagged('unchecked')
 end
 --- @include "part/refusal"
 --- @include "part/counter"
@@ -82,4 +82,4 @@ for arg = 6, #ARGV, 5 do
   key = last + 1
 end
 save_high()
-return table.concat(answers, '\n')
+return tagged(table.concat(answers, '\n'))

@@ -12,12 +12,12 @@ local value, ttl_ms, own = ARGV[3], ARGV[4], {}
 for i = 2, #KEYS do
   local held = holds(KEYS[i], value)
   if type(held) == 'string' then
-    return held
+    return tagged(held)
   end
   own[#own + 1] = held and KEYS[i] or nil
 end
 if ttl_ms ~= '0' and #own < #KEYS - 1 then
-  return 'lost'
+  return tagged('lost')
 end
 for _, lock in ipairs(own) do
   if ttl_ms ~= '0' then
@@ -28,4 +28,4 @@ for _, lock in ipairs(own) do
     redis.call('DEL', lock)
   end
 end
-return ttl_ms == '0' and 'released ' .. #own or 'extended'
+return tagged(ttl_ms == '0' and 'released ' .. #own or 'extended')

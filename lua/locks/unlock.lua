@@ -41,4 +41,4 @@ for i = 1, requests do
     answers[i], is_usual = 'released 1 ' .. heard, false
   end
 end
-return is_usual and requests or table.concat(answers, '\n')
+return is_usual and tag + requests or tagged(table.concat(answers, '\n'))

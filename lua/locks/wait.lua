@@ -12,7 +12,7 @@
 --             A request that leaves gets `released`, and the number of entries removed
 --- @include "part/record"
 if not is_checked then
-  return 'unchecked'
+  return tagged('unchecked')
 end
 --- @include "part/refusal"
 --- @include "part/grant"
@@ -86,4 +86,4 @@ for arg = 6, #ARGV, 7 do
   key = key + 4 * ARGV[arg]
 end
 save_high()
-return table.concat(answers, '\n')
+return tagged(table.concat(answers, '\n'))

@@ -27,4 +27,4 @@ for arg = 4, #ARGV, 3 do
   answers[#answers + 1] = 'wanted ' .. shared
   key = key + ARGV[arg]
 end
-return table.concat(answers, '\n')
+return tagged(table.concat(answers, '\n'))

@@ -4,6 +4,7 @@
  */
 import type { Send } from './direct-command.ts';
 import type { Instance } from './instance.ts';
+import { MismatchedReply } from './mismatched-reply.ts';
 
 /** The settings under which every write is synced before its reply. */
 const FSYNC_ALWAYS_CONFIG: Readonly<Record<string, string>> = {
@@ -14,7 +15,16 @@ const FSYNC_ALWAYS_CONFIG: Readonly<Record<string, string>> = {
 
 /** The Instance methods that query the server directly instead of through a script. */
 export function createServerQueries(send: Send): Required<Pick<Instance, 'syncedRun' | 'info'>> {
-  return { syncedRun: () => fetchRunIdIfFsyncAlways(send), info: async () => String(await send(['INFO'])) };
+  return { syncedRun: () => fetchRunIdIfFsyncAlways(send), info: () => fetchInfo(send) };
+}
+
+/** INFO can't repeat a tag as scripts do, so only its format is checked. @throws MismatchedReply */
+export async function fetchInfo(send: Send): Promise<string> {
+  const reply = await send(['INFO']);
+  // A hand-built engine may have no way to send the command.
+  if (reply === undefined) return '';
+  if (!/^\w+:.*\r?\n/m.test(String(reply))) throw new MismatchedReply();
+  return String(reply);
 }
 
 /**

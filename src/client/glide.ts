@@ -9,6 +9,7 @@ import { createHash } from 'node:crypto';
 import { createServerQueries } from './appendfsync.ts';
 import { connectionWatchOf } from './connection-watch.ts';
 import type { Instance, Script } from './instance.ts';
+import { MismatchedReply } from './mismatched-reply.ts';
 import {
   flattenMaps,
   type GlideClient,
@@ -51,7 +52,9 @@ export function glideInstance(client: GlideClient, name: string): Instance {
     evaluate: async (script, keys, args) => {
       const wrapped = identifying.get(script) ?? withIdentity(script);
       identifying.set(script, wrapped);
-      const [identity, reply = null] = (await evaluate(wrapped, keys, args)) as [string, unknown];
+      const result = await evaluate(wrapped, keys, args);
+      const [identity, reply = null]: readonly unknown[] = Array.isArray(result) ? result : [];
+      if (typeof identity !== 'string') throw new MismatchedReply();
       recordIdentity(client, identity || (await identifyConnection(client, keys[0])));
       return reply;
     },

@@ -52,7 +52,8 @@ export interface Instance {
   readonly isCluster?: boolean;
   /**
    * Runs a script and returns its reply (numbers, strings or bytes), or a promise of it. It must throw or reject with
-   * the server's error, and handle `NOSCRIPT` itself if it uses `EVALSHA`.
+   * the server's error, and handle `NOSCRIPT` itself if it uses `EVALSHA`. Pass all arguments and the reply on unchanged: integers
+   * have up to 15 digits.
    *
    * @param signal Aborts when the reply is no longer needed. You may ignore it.
    */

@@ -7,6 +7,8 @@ import { isError } from '../base/error.ts';
 import { parseConfigReply } from './appendfsync.ts';
 import type { Send } from './direct-command.ts';
 import type { Instance } from './instance.ts';
+import { MismatchedReply } from './mismatched-reply.ts';
+import { toNumber } from './normalise-reply.ts';
 
 /** A connection that is reserved for one caller, so that a script and its WAITAOF are sent on the same connection. */
 export interface AofConnection {
@@ -57,13 +59,19 @@ export function createEvaluateOnDisk({
       const untrusted = await objection;
       if (connectionEpoch() !== before)
         throw new Error('the connection was lost before the write was known to be on disk');
-      if (!Array.isArray(acknowledged) || Number(acknowledged[0]) < 1)
-        throw new Error(`the write was not on disk within ${timeoutMs} ms`);
+      if (!isOnDisk(acknowledged)) throw new Error(`the write was not on disk within ${timeoutMs} ms`);
       if (untrusted !== undefined) throw untrusted;
       trustedAfter = before;
       return answer;
     });
   };
+}
+
+/** WAITAOF can't repeat a tag as scripts do, so only its format is checked. @throws MismatchedReply */
+function isOnDisk(reply: unknown): boolean {
+  const [local, replicas] = Array.isArray(reply) && reply.length === 2 ? reply.map(toNumber) : [];
+  if ((local !== 0 && local !== 1) || !Number.isInteger(replicas)) throw new MismatchedReply();
+  return local === 1;
 }
 
 async function waitAof({ send }: AofConnection, timeoutMs: number): Promise<unknown> {

@@ -122,7 +122,8 @@ describe('running a script with WAITAOF', () => {
 
   it.each<[string, unknown, RegExp]>([
     ['reports a timeout', [0, 0], /^the write was not on disk within 40 ms$/],
-    ['sends a malformed reply', 'OK', /^the write was not on disk within 40 ms$/],
+    ['sends a malformed reply', 'OK', /another command's reply/],
+    ['the reply is an array from another command', ['a', 'b'], /another command's reply/],
     [
       "doesn't support WAITAOF",
       new Error("ERR unknown command 'WAITAOF', with args beginning with: '1' '0' '40'"),
@@ -178,7 +179,7 @@ describe('running a script with WAITAOF', () => {
     });
     const instance = toInstance(client as never, 'one');
     await expect(
-      instance.evaluateOnDisk?.(inspect, ['lock:record'], ['', 'prefixed', '', 'me'], WAIT),
+      instance.evaluateOnDisk?.(inspect, ['lock:record'], ['', 'prefixed', '', 'me', '0'], WAIT),
     ).rejects.toThrow('the connection was lost');
     redis.disconnect();
   });

@@ -4,6 +4,7 @@
 -- ARGV[1]   the database of the locks, or an empty string for the connection's. A server with one database ignores it
 -- ARGV[2]   `prefixed` if lock keys begin with tidelock's prefix, or `plain` if they are the caller's own names, as in the
 --           redlock package
+--- @include "tag"
 local is_plain = ARGV[2] == 'plain' -- tidelock: ignore unused-local
 if ARGV[1] ~= '' then
   redis.pcall('SELECT', ARGV[1]) -- tidelock: ignore lost-error

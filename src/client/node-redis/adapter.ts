@@ -3,7 +3,7 @@
  * client or a cluster.
  */
 
-import { createServerQueries, fetchRunIdIfFsyncAlways } from '../appendfsync.ts';
+import { createServerQueries, fetchInfo, fetchRunIdIfFsyncAlways } from '../appendfsync.ts';
 import { guardDirectCommands, type Send } from '../direct-command.ts';
 import type { Instance } from '../instance.ts';
 import { fetchServerKey, fetchServerKeys } from '../server-key.ts';
@@ -170,8 +170,7 @@ function poolInstance(pool: NodeRedisClient, name: string, unwritten: UnwrittenR
       openProbeConnection(await withSingleClient(pool, async (client: PlainClient) => client), signal),
     ),
     ...borrowingMethodsOf(pool, transport),
-    info: async () =>
-      String(await withSingleClient(pool, (client: PlainClient) => createSend(client)(['INFO']))),
+    info: async () => withSingleClient(pool, (client: PlainClient) => fetchInfo(createSend(client))),
   };
 }
 

@@ -6,7 +6,6 @@
 import type { Instance } from '../../client/instance.ts';
 import { acquire } from './acquisition.ts';
 import { type KeyLayout, permitKeysOf, type ResourceKeys } from './core/key.ts';
-import { LockValues } from './core/lock-value.ts';
 import type { Quorum } from './core/quorum.ts';
 import { acquireRequest } from './core/request.ts';
 import { parseHandOver } from './core/vote.ts';
@@ -78,7 +77,7 @@ export class QuorumLocks {
       isInUse: () => this.#isInUse(),
       onReachable: () => this.#services.outage.wakeAll(),
     });
-    const values = new LockValues(context.settings.world, context.settings.processLabel);
+    const { values } = context;
     this.context = context;
     for (const instance of instances) instance.onClosed?.(this.#onClientClosed);
     this.#services = {
@@ -403,9 +402,12 @@ export class QuorumLocks {
       return await runWhileHeld(lock, world, callback);
     } finally {
       stop?.();
-      await lock.release();
-      this.shutdown.runningCallbacks.remove(link);
-      this.shutdown.onProgress();
+      try {
+        await lock.release();
+      } finally {
+        this.shutdown.runningCallbacks.remove(link);
+        this.shutdown.onProgress();
+      }
     }
   }
 

@@ -88,7 +88,12 @@ describe.each([
       const { before, after, instance } = await connectThroughEndpoint();
       const wait = { timeoutMs: 1_000, signal: new AbortController().signal };
       const evaluate = () =>
-        instance.evaluateOnDisk?.(loadScripts().inspect, ['lock:record'], ['', 'prefixed', '', 'me'], wait);
+        instance.evaluateOnDisk?.(
+          loadScripts().inspect,
+          ['lock:record'],
+          ['', 'prefixed', '', 'me', '0'],
+          wait,
+        );
       await evaluate();
 
       const sockets = new Set<Socket>();

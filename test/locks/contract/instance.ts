@@ -4,6 +4,7 @@ import type { Instance } from '../../../src/client/instance.ts';
 import { parseAnswers } from '../../../src/locks/redlock/core/reply.ts';
 import { createScript, loadScripts } from '../../../src/locks/redlock/core/script.ts';
 import { parseVote } from '../../../src/locks/redlock/core/vote.ts';
+import { TAG, untag } from '../../support/redlock/reply-tag.ts';
 
 export interface InstanceFixture {
   readonly instance: Instance;
@@ -48,12 +49,21 @@ export function instanceContract(
         "redis.call('HSETNX', KEYS[1], 'floor', 1) return redis.call('HSETNX', KEYS[1], 'high', 1)",
         record().slice(0, 1),
       );
-      return instance.evaluate(scripts.acquire, [...record(), ...KEYS], ACQUIRE, signal);
+      return untag(
+        await instance.evaluate(scripts.acquire, [...record(), ...KEYS], [...ACQUIRE, String(TAG)], signal),
+      );
     };
     const release = async () => {
       const publish = instance.isCluster === true ? 'SPUBLISH' : 'PUBLISH';
       const args = [...ACQUIRE.slice(0, 5), '0', publish, '1', 'me', '1', '0'];
-      return instance.evaluate(scripts.release, [...record(), ...KEYS, 'lock:wait:{a}'], args, signal);
+      return untag(
+        await instance.evaluate(
+          scripts.release,
+          [...record(), ...KEYS, 'lock:wait:{a}'],
+          [...args, String(TAG)],
+          signal,
+        ),
+      );
     };
 
     it('has a non-empty name', () => {

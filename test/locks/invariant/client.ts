@@ -6,6 +6,7 @@
 import type { World } from '../../../src/base/world.ts';
 import type { Instance, Script } from '../../../src/client/instance.ts';
 import type { RedlockOptions } from '../../../src/redlock.ts';
+import { untag } from '../../support/redlock/reply-tag.ts';
 import {
   ACQUIRING_SCRIPTS,
   type DecodedRequest,
@@ -81,6 +82,7 @@ export class ClientMonitor {
   readonly #setup: MonitorSetup;
   readonly #rules: Rules;
   readonly #claims = new Map<string, Claim>();
+  readonly #usedTags = new Set<string>();
   readonly #restarts: readonly RestartMonitor[];
   readonly #recovery: RecoveryMonitor;
 
@@ -146,9 +148,12 @@ export class ClientMonitor {
   #observe(
     server: number,
     isDurable: boolean,
-    [script, keys, args]: readonly [Script, readonly string[], readonly string[], unknown],
+    [script, keys, taggedArgs]: readonly [Script, readonly string[], readonly string[], unknown],
     reply: unknown,
   ): Promise<unknown> {
+    const [args, tag] = [taggedArgs.slice(0, -1), taggedArgs.at(-1)];
+    if (this.#usedTags.has(`${server} ${tag}`)) this.#setup.report('sends a server the same tag twice');
+    this.#usedTags.add(`${server} ${tag}`);
     const call = { server, script: sourceNameOf(script), record: keys[0] ?? '', at: this.#now(), isDurable };
     const requests = decodeRequests(call.script, args);
     const listeners = [
@@ -158,7 +163,8 @@ export class ClientMonitor {
     const slots = call.script === 'release' ? releasedSlotsOf(requests, keys) : [];
     for (const [index, request] of requests.entries()) this.#onRequest(call, request, slots[index]);
     // The client's own handler runs right after this one, so the monitor delays nothing.
-    const onReply = (result: unknown) => {
+    const onReply = (tagged: unknown) => {
+      const result = untag(tagged, tag);
       for (const listener of listeners) listener?.(String(result));
       for (const [index, answer] of decodeAnswers(requests, result).entries())
         this.#onAnswer(call, requests[index]!, answer);

@@ -89,7 +89,14 @@ class CheckingPool extends EnginePool {
         const reply = evaluate(id, keys, args);
         const [seconds, micros] = engine.call('TIME') as [string, string];
         const nowMs = 1_000 * Number(seconds) + Math.floor(Number(micros) / 1_000);
-        const text = findServerViolation({ script, keys, args, before, after: read(), nowMs });
+        const text = findServerViolation({
+          script,
+          keys,
+          args: args.slice(0, -1),
+          before,
+          after: read(),
+          nowMs,
+        });
         if (text !== undefined) this.#report(`${script}.lua ${text}`);
         return reply;
       };

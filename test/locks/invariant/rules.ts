@@ -27,7 +27,7 @@ export function rulesOf(
     rateBound,
     protectedTtlMs,
     graceMs: protectedTtlMs * (1 + 2 * rateBound) + 2,
-    overlapMs,
+    overlapMs: overlapMs * (1 + 2 * rateBound) + 2,
     restart: restart === 'nothing' && quarantineNewServers ? 'disk' : restart,
     quarantinesNewServers: quarantineNewServers,
   };

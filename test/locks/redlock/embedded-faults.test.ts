@@ -78,7 +78,7 @@ it('a renewed lock survives the loss of one engine, and then the data of another
 
 it.each([
   { fault: 'restart', graceMs: 10_102 },
-  { fault: 'failover', graceMs: 25_102 },
+  { fault: 'failover', graceMs: 25_254 },
 ] as const)(
   'after a $fault, the holder keeps its lock and others wait $graceMs ms',
   async ({ fault, graceMs }) => {

@@ -11,13 +11,14 @@ import {
   flushPending,
   serviceFixture,
 } from '../../support/redlock/quorum.ts';
+import { tagReply } from '../../support/redlock/reply-tag.ts';
 
 it('no lock is granted by a server whose acquire script keeps asking for restart detection', async () => {
   const { trueClock, pod } = serviceFixture();
   const alwaysUnchecked = (instance: Instance): Instance => ({
     ...instance,
     evaluate: (script, ...call) =>
-      script.name.startsWith('acquire') ? 'unchecked' : instance.evaluate(script, ...call),
+      script.name.startsWith('acquire') ? tagReply(call[1], 'unchecked') : instance.evaluate(script, ...call),
   });
   const { value } = await advanceUntilSettled(
     trueClock,
@@ -121,7 +122,7 @@ it.each([1, 2])(
       ...instance,
       evaluate: (script, keys, ...call) =>
         keys.some((key) => key.includes('due:')) && ++count >= nth
-          ? 'nonsense'
+          ? tagReply(call[0], 'nonsense')
           : instance.evaluate(script, keys, ...call),
     }));
     const job = vi.fn();
@@ -197,7 +198,7 @@ it('a restart check that keeps asking for fresh server info finally goes without
     syncedRun,
     evaluate: (script, keys, args, signal) =>
       script.name === 'check' && syncedRun.mock.calls.length === 0
-        ? 'needs-facts - - -'
+        ? tagReply(args, 'needs-facts - - -')
         : instance.evaluate(script, keys, args, signal),
   }));
   await using lock = await locks.acquire('job', { waitMs: 0 });

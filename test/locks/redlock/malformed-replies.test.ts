@@ -8,6 +8,7 @@ import { LockUnavailable } from '../../../src/locks/redlock/error.ts';
 import { Lock } from '../../../src/locks/redlock/lock.ts';
 import { quickOrFull } from '../../support/effort.ts';
 import { advanceUntilSettled, flushPending, quorumFixture } from '../../support/redlock/quorum.ts';
+import { tagReply } from '../../support/redlock/reply-tag.ts';
 
 const unhandled: unknown[] = [];
 const recordUnhandled = (reason: unknown) => void unhandled.push(reason);
@@ -28,11 +29,12 @@ const nearLines = nearMiss.map((rows) =>
   rows.map((row) => row.map((each) => (typeof each === 'object' ? '' : String(each))).join(' ')).join('\n'),
 );
 const answer = fc.oneof(nearMiss, nearLines, fc.anything(), fc.uint8Array());
-/** How the reply is delivered: returned, resolved, thrown or rejected. */
-const delivery = fc.constantFrom('given', 'promised', 'thrown', 'rejected');
+/** How the reply is delivered: returned, returned with the call's tag, resolved, thrown or rejected. */
+const delivery = fc.constantFrom('given', 'tagged', 'promised', 'thrown', 'rejected');
 
 function answering(how: string, what: unknown): Instance['evaluate'] {
-  return () => {
+  return (_script, _keys, args) => {
+    if (how === 'tagged') return typeof what === 'string' ? tagReply(args, what) : what;
     if (how === 'thrown') throw what;
     if (how === 'given') return what;
     return how === 'promised' ? Promise.resolve(what) : Promise.reject(what);

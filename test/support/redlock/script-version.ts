@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { loadScripts, type ScriptName } from '../../../src/locks/redlock/core/script.ts';
+import { TAG, untag } from './reply-tag.ts';
 
 export type ScriptArguments = readonly (string | number)[];
 
@@ -41,7 +42,9 @@ export function serverOf(version: Version, raw: RawServer): ScriptServer {
       if (name !== 'inspect' && name !== 'admit')
         await call('HSET', 'lock:record', 'since', '1', 'grace', '3600000', 'checked:3600000', '1 3600000');
       const [currentKeys, currentArgs] = await toCurrentArguments(raw, name, keys, args);
-      const reply = await raw.eval(scripts[name].source, currentKeys, [...KEY_LAYOUT_ARGS, ...currentArgs]);
+      const reply = untag(
+        await raw.eval(scripts[name].source, currentKeys, [...KEY_LAYOUT_ARGS, ...currentArgs, TAG]),
+      );
       return name === 'join' || name === 'raise' ? String(reply).replace(/^\d+$/, 'granted $&') : reply;
     },
   };

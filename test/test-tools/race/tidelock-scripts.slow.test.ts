@@ -5,7 +5,7 @@ import compareAndDelete from '../../../lua/compare-and-delete.lua';
 import reserveStock from '../../../lua/reserve-stock.lua';
 import tokenBucket from '../../../lua/token-bucket.lua';
 import { type ExploreOptions, explore } from '../../../src/race.ts';
-import { redisFence, StaleToken } from '../../../src/redlock.ts';
+import { Redlock, redisFence, StaleToken } from '../../../src/redlock.ts';
 import { defineLibrary } from '../../../src/scripts.ts';
 
 const reserve = async (redis: Redis) =>
@@ -76,4 +76,16 @@ it.each<[string, (redis: Redis) => Promise<unknown>]>([
   const add = async (redis: Redis) => void (await redis.set('total', Number(await read(redis)) + 1));
   const setup = (redis: Redis) => Promise.all([library.load(redis), redisFence(redis).enter(LOCK)]);
   await expect(explore({ setup, clients: [add, add] })).rejects.toThrow(/\babba\b/);
+});
+
+it('a report shows the calls of locks and fences without their tags', async () => {
+  const write = (redis: Redis) =>
+    new Redlock([redis]).using('job', async (lock) => {
+      await redisFence(redis).enter(lock);
+      await redisFence(redis).eval(lock, "return 'written'", []);
+    });
+  const check = () => expect.fail('show the schedule');
+  const report = await explore({ clients: [write, write], finally: check }).then(String, String);
+  expect(report).toMatch(/acquire job.*\[entered\].*written/s);
+  expect(report).not.toMatch(/tidelock-tag|\b\d{15}\b/);
 });

@@ -2,7 +2,7 @@
 import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
 import { argB, argC, OP, opOf } from '../../../vm/code/proto.ts';
 import type { LuaValue, LuaVm } from '../../../vm/index.ts';
-import { firstUserPcOf } from '../fence-guard.ts';
+import { firstUserPcOf, isFencedBody } from '../fence-guard.ts';
 import { chargeOperand, countLibraryWork, forEachValue } from './library-work.ts';
 import { createWork, type LineWork, type Work } from './work.ts';
 
@@ -45,7 +45,7 @@ export class WorkCounter implements Probe {
     const op = opOf(instruction);
     const extraUnit = EXTRA_UNIT_BY_OPCODE.get(op);
     // Code from `loadstring` is charged to the last line of the script that made a call.
-    const line = proto.chunk.name.startsWith('@user_') && this.#lineAt(proto.lines[pc]!, proto.lineDefined);
+    const line = proto.chunk.name.startsWith('@user_') && this.#lineOf(proto, pc);
     const work = line ? bindValue(line.work) : `${bindValue(this.#state)}.current.work`;
     let code = `${work}.instructions++;${extraUnit === undefined ? '' : `${work}.${extraUnit}++;`}`;
     if (line && (extraUnit === 'calls' || op === OP.RETURN))
@@ -104,6 +104,13 @@ export class WorkCounter implements Probe {
   #hasCounted(): boolean {
     for (const { work } of this.#lines.values()) if (work.instructions > 0) return true;
     return false;
+  }
+
+  #lineOf(proto: ProbePoint['proto'], pc: number): CountedLine {
+    const { lines, lineDefined } = proto;
+    if (!isFencedBody(proto)) return this.#lineAt(lines[pc]!, lineDefined);
+    // The implicit return is on the fence's own line.
+    return this.#lineAt(lines[Math.min(pc, lines.length - 2)] ?? 1, 0);
   }
 
   #lineAt(line: number, functionLine: number): CountedLine {

@@ -5,7 +5,7 @@ import { removeGuard } from '../../../base/fence/fenced-script.ts';
 import { startsLineOrBlock } from '../../../vm/code/probe.ts';
 import { argA, argB, argBx, argC, CONSTANT_BIT, OP, opOf, type Proto } from '../../../vm/code/proto.ts';
 import { findBlocks, lastPcOf } from '../../../vm/compile/flow/block.ts';
-import { firstUserPcOf } from '../fence-guard.ts';
+import { firstUserPcOf, isFencedBody } from '../fence-guard.ts';
 import { type BranchHits, branchesOf, isTestOpcode } from './branch.ts';
 
 /**
@@ -89,7 +89,7 @@ export function coverageOf(
       add(child);
     });
   };
-  add(main);
+  add(main.children.find(isFencedBody) ?? main);
   const text = source.split(LINE_BREAK);
   const byLine = (a: { readonly line: number }, b: { readonly line: number }): number => a.line - b.line;
   return {

@@ -1,7 +1,9 @@
 /**
  * Builds the keys and arguments of a script call: a CallPrefix that is the same for every call of the script, followed
- * by the batched requests. The prefix carries the options, and everything in which tidelock/node-redlock differs.
+ * by the batched requests and the tag. The prefix carries the options, and everything in which tidelock/node-redlock differs.
  */
+
+import { formatInteger } from '../../../base/number/format-integer.ts';
 import { type KeyLayout, witnessKey } from './key.ts';
 import type { CallArguments, Request } from './request.ts';
 import { policyNameOf, type RestartDetection, type RestartPolicy, trustsData } from './restart-check.ts';
@@ -88,17 +90,24 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
 }
 
 /** Builds the keys and arguments of a call. @param first the first key, if the prefix has one */
-export function buildCallArguments(request: Request, callPrefix: CallPrefix, first: string): CallArguments {
+export function buildCallArguments(
+  request: Request,
+  callPrefix: CallPrefix,
+  first: string,
+  tag: number,
+): CallArguments {
   const { firstKey, witnessOf } = callPrefix;
   const keys = witnessOf ? [first, witnessOf(first)] : firstKey ? [first] : NO_KEYS;
-  return { callPrefix, keys: concat(keys, request.keys), args: concat(callPrefix.args, request.args) };
+  const args = concat(callPrefix.args, request.args, 1);
+  args[args.length - 1] = formatInteger(tag);
+  return { callPrefix, tag, keys: concat(keys, request.keys, 0), args };
 }
 
 const NO_KEYS: readonly string[] = [];
 
 /** Faster for short arrays than spreading or `Array.prototype.concat`, which calls into V8's runtime. */
-function concat(first: readonly string[], second: readonly string[]): readonly string[] {
-  const all = new Array<string>(first.length + second.length);
+function concat(first: readonly string[], second: readonly string[], spareCount: number): string[] {
+  const all = new Array<string>(first.length + second.length + spareCount);
   for (let i = 0; i < first.length; i++) all[i] = first[i]!;
   for (let i = 0; i < second.length; i++) all[first.length + i] = second[i]!;
   return all;

@@ -1,47 +1,60 @@
-/** Runs one script call on an instance. The reply may be synchronous or a promise, and any failure becomes an Error. */
+/**
+ * Runs one script call on an instance. The reply may be synchronous or a promise. Any failure becomes an Error, and so does
+ * a reply without the call's tag.
+ */
 import { isError } from '../../../base/error.ts';
 import type { Instance, Script } from '../../../client/instance.ts';
+import { MismatchedReply } from '../../../client/mismatched-reply.ts';
+import { removeTag } from './reply-tag.ts';
+import { unexpectedReplyError } from './vote.ts';
 
 export interface ScriptCall {
   readonly script: Script;
   readonly keys: readonly string[];
+  /** The last one is the tag. */
   readonly args: readonly string[];
+  readonly tag: number;
   readonly signal: AbortSignal;
+  /** If set, the call only settles once its writes are on the instance's disk, which may take this long. */
+  readonly onDiskWithinMs?: number | undefined;
 }
 
-type ReplyCallback = (reply: unknown) => void;
+/** A reply without its tag, or an error. */
+export type CallResult = number | string | Error;
 
-/** Calls `settle` once with the reply or the error. Returns true if that will happen asynchronously. */
+/** Calls `settle` once. Returns true if that will happen asynchronously. */
 export function evalScript(
   instance: Instance,
-  { script, keys, args, signal }: ScriptCall,
-  settle: ReplyCallback,
+  { script, keys, args, tag, signal, onDiskWithinMs: timeoutMs }: ScriptCall,
+  settle: (result: CallResult) => void,
 ): boolean {
+  const onReply = (reply: unknown) => settle(removeTag(reply, tag) ?? explainMissingTag(instance, reply));
   let reply: unknown;
   try {
-    reply = instance.evaluate(script, keys, args, signal);
+    reply =
+      timeoutMs === undefined
+        ? instance.evaluate(script, keys, args, signal)
+        : instance.evaluateOnDisk?.(script, keys, args, { timeoutMs, signal });
   } catch (error) {
     settle(toError(error));
     return false;
   }
   if (typeof reply === 'object' && reply !== null && 'then' in reply && typeof reply.then === 'function') {
-    reply.then(settle, (error: unknown) => settle(toError(error)));
+    reply.then(onReply, (error: unknown) => settle(toError(error)));
     return true;
   }
-  settle(reply);
+  onReply(reply);
   return false;
 }
 
-/** Like `evalScript`, but settles only once the script's writes are on the instance's disk. */
-export function evalScriptAndWaitForDisk(
-  instance: Instance,
-  call: ScriptCall,
-  timeoutMs: number,
-  settle: ReplyCallback,
-): void {
-  const { script, keys, args, signal } = call;
-  const onDisk = () => instance.evaluateOnDisk?.(script, keys, args, { timeoutMs, signal });
-  evalScript({ name: instance.name, evaluate: onDisk }, call, settle);
+/** A client that can't subscribe may be a fake, so the message then names both causes. */
+function explainMissingTag(instance: Instance, reply: unknown): Error {
+  if (isError(reply)) return reply;
+  if (reply === undefined) return unexpectedReplyError(reply);
+  const mismatch = new MismatchedReply();
+  if (instance.subscribe !== undefined) return mismatch;
+  const shown = typeof reply === 'number' ? reply : '…';
+  return new Error(`${unexpectedReplyError(shown).message}. Otherwise, ${mismatch.message}`);
 }
 
 /** Converts any thrown value to an Error. */

@@ -5,6 +5,8 @@
  * Hot paths here and in other files use indexed loops. Until V8 has optimised a function, which takes about a thousand
  * locks, `for…of` is several times slower.
  */
+
+import { formatInteger } from '../../../base/number/format-integer.ts';
 import { isSlotMigrationError } from '../../../client/normalise-reply.ts';
 import { confirmedTokenKey, type ResourceKeys } from './key.ts';
 import { type NewValue, nameOf } from './lock-value.ts';
@@ -48,6 +50,8 @@ export interface CallArguments {
    * identity.
    */
   readonly callPrefix: object;
+  /** Also the last of `args`. See reply-tag.ts. */
+  readonly tag: number;
   readonly keys: readonly string[];
   readonly args: readonly string[];
 }
@@ -77,7 +81,7 @@ export function acquireRequest(claim: NewClaim, ttlMs: number, hint: number): Le
   return {
     script: 'acquire',
     keys: scriptKeysOf(claim),
-    args: [String(claim.resources.length), claim.value, String(ttlMs), String(hint + 1)],
+    args: [String(claim.resources.length), claim.value, String(ttlMs), formatInteger(hint + 1)],
     expectedAnswer: hint + 1,
     cachedUnbatchedCall: undefined,
     claim,

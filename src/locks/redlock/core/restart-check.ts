@@ -6,9 +6,11 @@
 import { isError } from '../../../base/error.ts';
 import type { World } from '../../../base/world.ts';
 import type { Instance, Script } from '../../../client/instance.ts';
+import { MismatchedReply } from '../../../client/mismatched-reply.ts';
 import { textOf } from '../../../client/normalise-reply.ts';
-import { evalScript } from './call.ts';
+import { evalScript, toError } from './call.ts';
 import { witnessKey } from './key.ts';
+import type { ReplyTags } from './reply-tag.ts';
 import { SuspectNodeTracker } from './suspect-node-tracker.ts';
 import { driftMs } from './validity.ts';
 import { unexpectedReplyError } from './vote.ts';
@@ -24,7 +26,7 @@ export interface RestartPolicy {
    */
   readonly mode: 'record' | 'run-id' | 'disk' | 'nothing';
   readonly graceMs: number;
-  /** How long a replaced master may keep accepting writes. */
+  /** How long a replaced master may keep accepting writes, by the new master's clock. */
   readonly overlapMs: number;
   /** Whether this is the quorum's only instance. */
   readonly isOnlyInstance: boolean;
@@ -44,9 +46,15 @@ export function restartPolicyOf(
   { protectedTtlMs, overlapMs, isAlone }: { protectedTtlMs: number; overlapMs: number; isAlone: boolean },
 ): RestartPolicy {
   const { restart, quarantineNewServers: quarantinesNewServers, clockRateBound } = options;
-  const graceMs = Math.ceil(protectedTtlMs + driftMs(protectedTtlMs, clockRateBound));
+  const withDrift = (ms: number) => Math.ceil(ms + driftMs(ms, clockRateBound));
   const mode = restart === 'nothing' && quarantinesNewServers ? 'disk' : restart;
-  return { mode, graceMs, overlapMs, isOnlyInstance: isAlone, quarantinesNewServers };
+  return {
+    mode,
+    graceMs: withDrift(protectedTtlMs),
+    overlapMs: withDrift(overlapMs),
+    isOnlyInstance: isAlone,
+    quarantinesNewServers,
+  };
 }
 
 /** Whether the client relies on the data after a restart, and only detects one to keep its fencing tokens increasing. */
@@ -73,6 +81,7 @@ export function policyNameOf({
 
 export interface RestartCheckContext {
   readonly script: Script;
+  readonly tags: ReplyTags;
   /** The arguments of part/head.lua. */
   readonly layoutArgs: readonly string[];
   readonly restartPolicy: RestartPolicy;
@@ -198,7 +207,7 @@ export class RestartCheck {
    * that this client has checked the record on its current connection.
    */
   isTrustedReply(record: string, reply: unknown): boolean {
-    if (reply === 'unchecked' || (typeof reply === 'object' && textOf(reply) === 'unchecked')) return false;
+    if (reply === 'unchecked') return false;
     const seen = this.#lastChecks.get(record);
     return seen?.isComplete === true && seen.reconnectCount === this.#reconnectCount;
   }
@@ -228,9 +237,11 @@ export class RestartCheck {
       nowMs - running.startedAtMs < MAX_SHARED_CHECK_AGE_MS
     )
       return running.done;
-    const done = this.#runCheck(record, rereads).finally(() => {
-      if (this.#runningChecks.get(record)?.done === done) this.#runningChecks.delete(record);
-    });
+    const done = this.#runCheck(record, rereads)
+      .catch(toError)
+      .finally(() => {
+        if (this.#runningChecks.get(record)?.done === done) this.#runningChecks.delete(record);
+      });
     this.#runningChecks.set(record, { done, startedAtMs: nowMs, reconnectCount: this.#reconnectCount });
     return done;
   }
@@ -287,10 +298,14 @@ export class RestartCheck {
     return undefined;
   }
 
+  /** @throws MismatchedReply, because the server would otherwise pass for one that can't be identified */
   async #fetchServerInfo(): Promise<ServerInfo> {
     // If the ACL forbids INFO or CONFIG, use empty strings, which check.lua accepts.
     const [info, syncedRun] = await Promise.all([
-      this.#instance.info?.().catch(() => undefined),
+      this.#instance.info?.().catch((error: unknown) => {
+        if (error instanceof MismatchedReply) throw error;
+        return undefined;
+      }),
       this.#instance.syncedRun?.().catch(() => undefined),
     ]);
     this.#isFsyncAlways = syncedRun !== undefined;
@@ -319,6 +334,7 @@ export class RestartCheck {
       facts !== undefined && 'has_facts',
     ];
     const disconnectedAtMs = this.#instance.lastDisconnectAtMs?.(world);
+    const tag = this.#context.tags.next();
     const args = [
       ...layoutArgs,
       String(restartPolicy.graceMs),
@@ -331,8 +347,9 @@ export class RestartCheck {
       String(Math.ceil(world.monotonicMs() - (this.#firstUsedAtMs ?? world.monotonicMs()))),
       disconnectedAtMs === undefined ? '' : String(Math.ceil(world.monotonicMs() - disconnectedAtMs)),
       this.#hasOnlyQueried === true ? '' : this.#context.setup,
+      String(tag),
     ];
-    const call = { script, keys: [record, witnessKey(record, trustsData(restartPolicy))], args, signal };
+    const call = { script, keys: [record, witnessKey(record, trustsData(restartPolicy))], args, tag, signal };
     return new Promise((resolve) =>
       evalScript(this.#instance, call, (reply) => {
         const result = parseCheckResult(reply);

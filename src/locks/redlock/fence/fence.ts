@@ -9,6 +9,7 @@
 
 import { enableCrossCopyInstanceof } from '../../../base/error.ts';
 import { describeValue } from '../../../base/input/option-value.ts';
+import { MISMATCH_MESSAGE } from '../../../client/mismatched-reply.ts';
 
 /** Anything that carries a fencing token, such as a {@link Lock}. */
 export interface Fenced {
@@ -81,7 +82,7 @@ export class StaleToken extends Error {
 
 /**
  * Thrown instead of {@link StaleToken} when a fenced script may have run. Your client lost the reply and sent the call
- * again, and the fence rejected that second attempt.
+ * again, and the fence rejected that second attempt. It is also thrown if the client returns another command's reply.
  *
  * Don't simply start over, or the write may be applied twice. Acquire the lock again, and check the data first.
  *
@@ -99,22 +100,26 @@ export class OutcomeUnknown extends Error {
   static {
     enableCrossCopyInstanceof(OutcomeUnknown, 'OutcomeUnknown');
   }
-  /** The resource that rejected the token. */
+  /** The resource that rejected the token, or the lock's resources if the reply was another command's. */
   readonly resource: string;
-  /** The fencing token that was rejected. */
+  /** The caller's fencing token. */
   readonly token: number;
-  /** The largest token that the resource has seen, or `undefined` if it has none. */
+  /** The largest token that the resource has seen, or `undefined` if it has none or that isn't known. */
   readonly highest: number | undefined;
 
   constructor(evidence: {
     readonly resource: string;
     readonly token: number;
     readonly highest: number | undefined;
+    /** @internal */
+    readonly isMismatched?: boolean;
   }) {
     const { resource, token, highest } = evidence;
+    const reason = evidence.isMismatched
+      ? MISMATCH_MESSAGE
+      : `${resource} now rejects the fencing token ${token}, but the client may have resent the call after losing a reply`;
     super(
-      `the fenced script may have run: ${resource} now rejects the fencing token ${token}, but the client may have resent the call ` +
-        'after losing a reply. Acquire the lock again, and check the data before you repeat the write',
+      `the fenced script may have run: ${reason}. Acquire the lock again, and check the data before you repeat the write`,
     );
     this.name = 'OutcomeUnknown';
     this.resource = resource;

@@ -2,19 +2,23 @@
  * A fence for data in one Redis server or cluster. Each write is a script that first checks the *mark*, the largest
  * fencing token seen so far. The mark is stored with the data, so neither can be lost without the other. The server
  * doesn't have to belong to the quorum.
+ *
+ * Each call has a random *tag*, which its reply repeats, in case the client or a proxy mixes up replies.
  */
 
 import { createHash } from 'node:crypto';
 import enter from '../../../../lua/fence/enter.lua';
 import touch from '../../../../lua/fence/touch.lua';
 import { isError } from '../../../base/error.ts';
-import { addGuardOperands } from '../../../base/fence/fenced-script.ts';
+import { addGuardOperands, FENCE_TAG_PREFIX, insertGuard } from '../../../base/fence/fenced-script.ts';
 import { checkInteger } from '../../../base/input/option-value.ts';
 import { optionNames, warnOfUnknownOptions } from '../../../base/option-name.ts';
 import type { CommandArgument } from '../../../base/plain/plain-reply.ts';
+import { RealWorld } from '../../../base/world.ts';
 import { isEngineConnection } from '../../../client/engine.ts';
 import type { Instance, Script } from '../../../client/instance.ts';
 import { type LockClient, toInstance } from '../../../client/lock/to-instance.ts';
+import { MismatchedReply } from '../../../client/mismatched-reply.ts';
 import { isBunClient } from '../../../client/native-client.ts';
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import type { KeysAndArguments } from '../../../client/script/argument.ts';
@@ -49,7 +53,9 @@ export interface RedisFenceOptions {
 }
 
 const OPTION_NAMES = optionNames<RedisFenceOptions>({ prefix: true, idleMs: true });
-const STALE_TOKEN_PATTERN = /STALETOKEN (\d+) (\d+)/;
+const STALE_TOKEN_PATTERN = /STALETOKEN (\d+) (\d+)\S* ?([\w:-]*)/;
+const COMPILE_ERROR_PATTERN = /Error (?:while )?compiling/;
+const TAG_BYTES = 8;
 /** How many scripts are cached with their digests. */
 const MAX_CACHED_SCRIPTS = 256;
 
@@ -62,6 +68,8 @@ interface UserCall extends KeysAndArguments {
   readonly wantsBuffers: boolean;
   readonly signal?: AbortSignal | undefined;
 }
+
+const EMPTY_CALL: UserCall = { source: '', keys: [], args: [], wantsBuffers: false };
 
 /**
  * A fence for data stored in Redis. Create one with {@link redisFence}.
@@ -80,6 +88,7 @@ export class RedisFence {
   readonly #client: ScriptClient | undefined;
   readonly #prefix: string;
   readonly #tokenIdleMs: number;
+  readonly #world = new RealWorld();
   readonly #enterScript = createScript('enter', enter);
   readonly #touchScript = createScript('touch', touch);
   readonly #guardedScriptsBySource = new Map<string, Script>();
@@ -109,14 +118,14 @@ export class RedisFence {
   async enter(fenced: Fenced, signal?: AbortSignal): Promise<void> {
     assertFenced(fenced);
     signal?.throwIfAborted();
-    const args = [String(fenced.token), String(this.#tokenIdleMs)];
+    const tag = this.#createTag();
+    const args = [String(fenced.token), String(this.#tokenIdleMs), tag];
     const keys = this.#tokenKeysOf(fenced);
     this.#assertOneSlot(keys);
     const answer = await this.#send(new ScriptCall(this.#enterScript, keys, args), signal);
-    const kind = Array.isArray(answer) ? textOf(answer[0]) : undefined;
-    if (kind === 'entered') return;
-    if (kind !== 'stale') throw new Error("unexpected reply from the fence's script");
-    const [, position, highest] = answer as unknown[];
+    if (!Array.isArray(answer) || textOf(answer.at(-1)) !== tag) throw new MismatchedReply();
+    const [kind, position, highest]: readonly unknown[] = answer;
+    if (textOf(kind) === 'entered') return;
     throw new StaleToken(describeRefusal(fenced, toNumber(position), toNumber(highest)));
   }
 
@@ -128,7 +137,8 @@ export class RedisFence {
    *
    * @returns The script's reply, as your client decodes it.
    * @throws {@link StaleToken} if another holder has entered, or you never did. The script hasn't run.
-   * @throws {@link OutcomeUnknown} instead, if the client has resent the call, so that the script may have run.
+   * @throws {@link OutcomeUnknown} if the script may have run: the client has resent a call that the fence then rejected, or
+   * has returned another command's reply.
    * @throws The signal's reason if it has already aborted. A call that has been sent can't be cancelled.
    * @throws TypeError if a key or an argument is missing or invalid, for example `undefined`.
    * @throws RangeError on a cluster, if the keys and the lock's resources don't share a hash slot.
@@ -213,35 +223,59 @@ export class RedisFence {
   }
 
   async #sendGuarded(fenced: Fenced, own: UserCall): Promise<unknown> {
-    const { keys, args } = addGuardOperands(own, this.#tokenKeysOf(fenced), fenced.token);
-    this.#assertOneSlot(keys);
-    const call = new ScriptCall(this.#guardedScriptOf(own.source), keys, args, own.wantsBuffers);
+    const call = this.#createGuardedCall(fenced, own);
+    this.#assertOneSlot(call.keys);
     own.signal?.throwIfAborted();
     if (this.#client !== undefined && getTransport(this.#client).hidesResends) {
       // With this client, a refusal of the script proves nothing. A stale holder finds out from the guard alone.
-      const check = addGuardOperands({ keys: [], args: [] }, this.#tokenKeysOf(fenced), fenced.token);
-      await this.#sendAndExplainRefusal(
-        fenced,
-        new ScriptCall(this.#guardedScriptOf(''), check.keys, check.args),
-      );
+      await this.#sendAndUnwrap(fenced, this.#createGuardedCall(fenced, EMPTY_CALL), EMPTY_CALL);
       call.mayHaveRun = true;
     }
     const [reply] = await Promise.all([
-      this.#sendAndExplainRefusal(fenced, call, own.signal),
+      this.#sendAndUnwrap(fenced, call, own),
       this.#restartIdleTime(fenced),
     ]);
     return reply;
   }
 
-  async #sendAndExplainRefusal(fenced: Fenced, call: ScriptCall, signal?: AbortSignal): Promise<unknown> {
+  #createGuardedCall(fenced: Fenced, own: UserCall): ScriptCall {
+    const { keys, args } = addGuardOperands(own, this.#tokenKeysOf(fenced), fenced.token, this.#createTag());
+    return new ScriptCall(this.#guardedScriptOf(own.source), keys, args, own.wantsBuffers);
+  }
+
+  #createTag(): string {
+    return FENCE_TAG_PREFIX + this.#world.randomName(TAG_BYTES);
+  }
+
+  /** Returns the reply of the user's script, or throws the fence's verdict. Either must come with the call's tag. */
+  async #sendAndUnwrap(fenced: Fenced, call: ScriptCall, own: UserCall): Promise<unknown> {
+    const tag = call.args.at(-1);
     try {
-      return await this.#send(call, signal);
+      const reply = await this.#send(call, own.signal);
+      if (Array.isArray(reply) && textOf(reply[0]) === tag) return reply[1]?.[0] ?? null;
     } catch (error) {
-      const refusal = isError(error) ? STALE_TOKEN_PATTERN.exec(error.message) : null;
-      if (refusal === null) throw error;
-      const evidence = describeRefusal(fenced, Number(refusal[1]), Number(refusal[2]));
-      throw call.mayHaveRun ? new OutcomeUnknown(evidence) : new StaleToken(evidence);
+      const message = isError(error) ? error.message : '';
+      if (COMPILE_ERROR_PATTERN.test(message)) await this.#compile(own, call.keys);
+      const [, position, highest, refusedTag] = STALE_TOKEN_PATTERN.exec(message) ?? [];
+      if (position === undefined) throw error;
+      const evidence = describeRefusal(fenced, Number(position), Number(highest));
+      if (refusedTag === tag) throw call.mayHaveRun ? new OutcomeUnknown(evidence) : new StaleToken(evidence);
     }
+    const { resources, token } = fenced;
+    throw new OutcomeUnknown({
+      resource: resources.join(', '),
+      token,
+      highest: undefined,
+      isMismatched: true,
+    });
+  }
+
+  /** Throws a script's own syntax error, without running it. Behind the fence, a missing `end` is blamed on the fence's code. */
+  async #compile({ source, signal }: UserCall, keys: KeysAndArguments['keys']): Promise<void> {
+    await this.#send(
+      new ScriptCall(createScript('guard', insertGuard(source, 'do return end')), keys, []),
+      signal,
+    );
   }
 
   /**

@@ -9,7 +9,7 @@ import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import { redactAuthArguments } from '../../../base/input/credentials.ts';
 import type { Instance, Unsubscribe } from '../../../client/instance.ts';
 import { isCrossSlotError, isReadOnlyError } from '../../../client/normalise-reply.ts';
-import { evalScript, evalScriptAndWaitForDisk, type ScriptCall } from '../core/call.ts';
+import { evalScript, type ScriptCall } from '../core/call.ts';
 import {
   buildCallArguments,
   type CallPrefix,
@@ -18,11 +18,13 @@ import {
 } from '../core/call-prefix.ts';
 import { type KeyLayout, restartRecordKey, SlotRecordKeys } from '../core/key.ts';
 import { parseAnswers } from '../core/reply.ts';
+import type { ReplyTags } from '../core/reply-tag.ts';
 import type { CallArguments, Request } from '../core/request.ts';
 import { type CheckResult, RestartCheck, type RestartPolicy } from '../core/restart-check.ts';
 import type { Scripts } from '../core/script.ts';
 import { EndOfTickQueue } from '../scheduling/end-of-tick-queue.ts';
 import { Backlog, type BacklogEntry } from './backlog.ts';
+import { guardInstance } from './guarded-instance.ts';
 import { DEFAULT_LIMITS, type Limits } from './limit.ts';
 import { nameMissingPermission } from './permission.ts';
 import { type ProbeListeners, ProbeSchedule } from './probe-schedule.ts';
@@ -46,6 +48,7 @@ const MIN_HALVED_BATCH_SIZE = 32;
 
 export interface BatcherOptions extends ProbeListeners, HealthOptions {
   readonly scripts: Scripts;
+  readonly tags: ReplyTags;
   readonly limits?: Limits;
   /** See `Safeguards.slots`. */
   readonly slots?: readonly number[] | undefined;
@@ -116,6 +119,7 @@ export class RequestBatcher {
   #queuedAtMs = 0;
   /** Whether the last batch had several requests, in which case more are expected. */
   #expectsBatch = false;
+  #lastTag = 0;
   readonly #backlog: Backlog;
   /** Whether the instance replies asynchronously, as remote servers do. */
   #repliesAsynchronously = false;
@@ -129,7 +133,8 @@ export class RequestBatcher {
     this.#options.onReconnect?.(this.#instanceIndex);
   };
 
-  constructor(instance: Instance, options: BatcherOptions) {
+  constructor(unguarded: Instance, options: BatcherOptions) {
+    const instance = guardInstance(unguarded);
     this.instance = instance;
     this.#options = options;
     this.#instanceIndex = options.instanceIndex ?? 0;
@@ -138,6 +143,7 @@ export class RequestBatcher {
     this.#backlog = new Backlog(world, this.health);
     this.#restartCheck = new RestartCheck(instance, {
       script: scripts.check,
+      tags: options.tags,
       layoutArgs: layoutArgsOf(layout),
       restartPolicy,
       setup: options.setup,
@@ -299,24 +305,26 @@ export class RequestBatcher {
     const prefix = this.#callPrefixOf(request);
     const first = this.#firstKeyOf(request, prefix);
     if (prefix.needsCheck === true) this.#restartCheck.beforeCall(first, request.script === 'peek');
-    const { keys, args } = this.#callArgumentsOf(
+    const { keys, args, tag } = this.#callArgumentsOf(
       batch.length === 1 ? request : this.#merger.merge(batch),
       prefix,
       first,
     );
+    this.#lastTag = tag;
     const call: ScriptCall = {
       script: this.#options.scripts[request.script],
       keys,
       args,
+      tag,
       signal: this.#signal,
+      onDiskWithinMs: prefix.onDiskWithinMs,
     };
     const receive = (reply: unknown): void => {
       if (flight.isInsideSendCall) realQueueMicrotask(() => receive(reply));
       else this.#onReply(flight, first, reply);
     };
-    if (prefix.onDiskWithinMs === undefined)
-      this.#repliesAsynchronously = evalScript(this.instance, call, receive);
-    else evalScriptAndWaitForDisk(this.instance, call, prefix.onDiskWithinMs, receive);
+    const isAsynchronous = evalScript(this.instance, call, receive);
+    if (prefix.onDiskWithinMs === undefined) this.#repliesAsynchronously = isAsynchronous;
     flight.isInsideSendCall = false;
   }
 
@@ -326,12 +334,16 @@ export class RequestBatcher {
     return prefix.firstKey === 'any' ? key : (firstKey ?? this.#slotRecords.recordKeyInSlotOf(key));
   }
 
-  /** The arrays are cached on the request and shared by all instances, unless the first key depends on the hash slot. */
+  /**
+   * The arrays are cached on the request and shared by all instances, unless the first key depends on the hash slot. No
+   * instance gets a tag twice, or a repeated request could take the reply to its earlier call.
+   */
   #callArgumentsOf(request: Request, prefix: CallPrefix, first: string): CallArguments {
-    if (this.#slotRecords !== undefined) return buildCallArguments(request, prefix, first);
-    if (request.cachedUnbatchedCall?.callPrefix !== prefix)
-      request.cachedUnbatchedCall = buildCallArguments(request, prefix, first);
-    return request.cachedUnbatchedCall;
+    const { tags } = this.#options;
+    if (this.#slotRecords !== undefined) return buildCallArguments(request, prefix, first, tags.next());
+    const cached = request.cachedUnbatchedCall;
+    if (cached?.callPrefix === prefix && cached.tag > this.#lastTag) return cached;
+    return (request.cachedUnbatchedCall = buildCallArguments(request, prefix, first, tags.next()));
   }
 
   /**

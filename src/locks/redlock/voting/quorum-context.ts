@@ -2,8 +2,11 @@
 
 import type { Instance } from '../../../client/instance.ts';
 import type { RoundSafeguards } from '../core/ballot.ts';
-import { createCallPrefixes } from '../core/call-prefix.ts';
+import { type CallPrefixOptions, createCallPrefixes } from '../core/call-prefix.ts';
+import type { KeyLayout } from '../core/key.ts';
+import { LockValues } from '../core/lock-value.ts';
 import { type Quorum, quorumOf } from '../core/quorum.ts';
+import { ReplyTags } from '../core/reply-tag.ts';
 import { FAILOVER_OVERLAP_MS, type RestartPolicy, restartPolicyOf } from '../core/restart-check.ts';
 import { loadScripts, type Scripts } from '../core/script.ts';
 import type { Verdict } from '../error.ts';
@@ -63,6 +66,7 @@ export interface QuorumContext {
   readonly throttle: Throttle;
   /** Counts the scans of `inspect`. */
   readonly inspections: Throttle;
+  readonly values: LockValues;
   readonly tokenHints: TokenHints;
   readonly reporter: EventReporter;
   readonly safeguards: Safeguards;
@@ -87,16 +91,17 @@ export function buildContext(
   const sharedTimer = new SharedTimer(settings.world);
   const merger = new RequestMerger();
   const endOfTurn = new EndOfTickQueue((callback) => settings.world.defer(callback));
-  const diskTimeoutMs = settings.waitForDisk ? instanceTimeoutOf(settings, settings.maxTtlMs) : undefined;
-  const { counterIdleMs, tombstoneMs, spareAfterMs } = settings;
-  const { layout } = forBatchers;
-  const prefixOptions = { layout, restartPolicy, counterIdleMs, tombstoneMs, diskTimeoutMs };
+  const { spareAfterMs } = settings;
+  const prefixOptions = prefixOptionsOf(settings, forBatchers.layout, restartPolicy);
   const callPrefixes = createCallPrefixes(prefixOptions, 'PUBLISH');
   const clusterCallPrefixes = createCallPrefixes(prefixOptions, 'SPUBLISH');
   const setup = encodeSetup({ ...settings, servers: instances.map(({ name }) => name) });
+  const values = new LockValues(settings.world, settings.processLabel);
+  const tags = new ReplyTags(values.clientId);
   const batchers = instances.map((instance, instanceIndex) => {
     return new RequestBatcher(instance, {
       scripts: safeguards.scripts,
+      tags,
       limits: safeguards.limits,
       slots: safeguards.slots,
       keyPrefix: safeguards.keyPrefix,
@@ -131,11 +136,22 @@ export function buildContext(
     sharedTimer,
     throttle: new Throttle(settings.world, safeguards.limits.rounds, isStalled),
     inspections: new Throttle(settings.world, MAX_INSPECTIONS, isStalled),
+    values,
     tokenHints: new TokenHints(settings.world),
     reporter: new EventReporter(settings.telemetry),
     safeguards,
     restartPolicy,
   };
+}
+
+function prefixOptionsOf(
+  settings: Settings,
+  layout: KeyLayout,
+  restartPolicy: RestartPolicy,
+): CallPrefixOptions {
+  const { counterIdleMs, tombstoneMs, waitForDisk, maxTtlMs } = settings;
+  const diskTimeoutMs = waitForDisk ? instanceTimeoutOf(settings, maxTtlMs) : undefined;
+  return { layout, restartPolicy, counterIdleMs, tombstoneMs, diskTimeoutMs };
 }
 
 function safeguardsOf({ protectedTtlMs }: Settings, without: Partial<Safeguards>): Safeguards {

@@ -4,6 +4,7 @@
  */
 import { engineInstance } from '../../../client/engine.ts';
 import type { Instance, Script, Unsubscribe } from '../../../client/instance.ts';
+import { findTag, removeTag } from '../../../locks/redlock/core/reply-tag.ts';
 import { recordOwners, replaceValuesWithOwners } from '../history/lock-value.ts';
 import type { SendingCall } from '../history/recorder.ts';
 import type { Link } from './link.ts';
@@ -44,12 +45,14 @@ export class PortInstance implements Instance {
   evaluate(script: Script, keys: readonly string[], args: readonly string[]): Promise<unknown> {
     const sender = this.#getSender();
     recordOwners(this.#connection.link.recorder, args, sender);
-    const text = () => `${script.name} ${this.#formatForHistory(args)}`;
+    const tag = findTag(args);
+    const text = () =>
+      `${script.name} ${this.#formatForHistory(tag === undefined ? args : args.slice(0, -1))}`;
     const work = () =>
       this.#server.runOnMaster(sender, (engine) =>
         engineInstance(engine, this.name).evaluate(script, keys, args, NEVER_ABORTED),
       );
-    return this.#send(text, work, true);
+    return this.#send(text, work, true, tag);
   }
 
   async info(): Promise<string> {
@@ -113,8 +116,15 @@ export class PortInstance implements Instance {
     );
   }
 
-  #send(describeRequest: () => string, execute: () => unknown, isSynchronous = false): Promise<unknown> {
-    const describeReply = (result: unknown) => this.#formatForHistory(result);
+  /** @param tag the tag of a lock script's call, which the history leaves out */
+  #send(
+    describeRequest: () => string,
+    execute: () => unknown,
+    isSynchronous = false,
+    tag?: number,
+  ): Promise<unknown> {
+    const describeReply = (result: unknown) =>
+      this.#formatForHistory(tag === undefined ? result : (removeTag(result, tag) ?? result));
     return this.#connection.sendCall({
       describeRequest,
       execute,

@@ -1,8 +1,11 @@
 /** Describes the scripts of tidelock's own locks as what they do, such as `acquire orders:42`. */
 import { createHash } from 'node:crypto';
 import touch from '../../../../lua/fence/touch.lua';
-import { type ByteString, toText } from '../../../base/bytes.ts';
+import { type ByteString, bytes, toText } from '../../../base/bytes.ts';
+import { FENCE_TAG_PREFIX } from '../../../base/fence/fenced-script.ts';
+import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { parseLockKey } from '../../../locks/redlock/core/key.ts';
+import { removeTag } from '../../../locks/redlock/core/reply-tag.ts';
 import { loadScripts, type ScriptName } from '../../../locks/redlock/core/script.ts';
 
 const DEFAULT_LOCK_PREFIX = 'lock:';
@@ -24,6 +27,27 @@ export function touchesFence([, script]: readonly string[]): boolean {
 export function runsLockScript([, script = '']: readonly string[]): boolean {
   const sha = createHash('sha1').update(script, 'latin1').digest('hex');
   return Object.values(loadScripts()).some(({ sha1 }) => sha1 === script || sha1 === sha);
+}
+
+/** Removes the tag from the operands of a lock's or a fence's script. It would make equal calls look different. */
+export function withoutCallTag(sha: string, operands: readonly ByteString[]): readonly ByteString[] {
+  const isTagged =
+    operands.at(-1)?.startsWith(FENCE_TAG_PREFIX) ||
+    Object.values(loadScripts()).some(({ sha1 }) => sha1 === sha);
+  return isTagged ? operands.slice(0, -1) : operands;
+}
+
+/** Removes the same tag from the reply. */
+export function withoutReplyTag(argv: readonly ByteString[], reply: Reply): Reply {
+  const tag = argv.at(-1) ?? '';
+  if (!tag.startsWith(FENCE_TAG_PREFIX)) {
+    const untagged = removeTag(reply, Number(tag));
+    if (untagged === undefined || !runsLockScript(argv)) return reply;
+    return typeof untagged === 'number' ? untagged : bytes(untagged);
+  }
+  if (reply instanceof ErrorReply) return new ErrorReply(reply.text.replace(` ${tag}`, ''));
+  if (!Array.isArray(reply)) return reply;
+  return reply[0] === tag ? (reply[1][0] ?? null) : reply.slice(0, -1);
 }
 
 /** Returns undefined if the script isn't one of the locks'. */

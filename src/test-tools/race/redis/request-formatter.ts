@@ -1,7 +1,7 @@
 /** Formats Redis commands for people. A script appears by name, because its source would hide its arguments. */
 import { createHash } from 'node:crypto';
 import { formatArgument } from './format-reply.ts';
-import { describeLockScript } from './lock-scripts.ts';
+import { describeLockScript, withoutCallTag } from './lock-scripts.ts';
 import type { Argv } from './server.ts';
 
 const EVAL_COMMAND_PATTERN = /^eval(sha)?(_ro)?$/;
@@ -35,7 +35,7 @@ export class RequestFormatter {
       const sha = match[1] === undefined ? this.#getScriptSha(first) : first;
       const lockText = useNames ? describeLockScript(sha, argv.slice(3, 3 + Number(rest[0]))) : undefined;
       if (lockText !== undefined) return lockText;
-      const args = argv.slice(3).map(formatArgument);
+      const args = withoutCallTag(sha, argv.slice(3)).map(formatArgument);
       return [upper.replace('SHA', ''), this.#scriptName(sha, useNames), ...args].join(' ');
     }
     if (upper === 'SCRIPT' && first.toUpperCase() === 'LOAD')

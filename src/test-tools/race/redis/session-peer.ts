@@ -9,6 +9,7 @@ import {
 } from '../../../embedded/core/client/session.ts';
 import type { Step } from '../runtime/actor.ts';
 import { formatReply } from './format-reply.ts';
+import { withoutReplyTag } from './lock-scripts.ts';
 import { commandName } from './request-formatter.ts';
 import { type RedisServer, type Request, resourceName } from './server.ts';
 
@@ -46,7 +47,7 @@ export class SessionPeer implements Peer {
       return;
     }
     if (step !== undefined) {
-      step.describeReply = () => formatReply(reply);
+      step.describeReply = () => formatReply(withoutReplyTag(request.argv, reply));
       step.continuationReason = this.session.transaction === undefined ? undefined : 'transaction';
       if (reply instanceof ErrorReply && reply.code === 'NOSCRIPT') step.continuationReason = 'script';
     }

@@ -9,6 +9,7 @@ import { createEvaluateOnDisk, withSingleConnection } from '../../../../src/clie
 import { FAILOVER_OVERLAP_MS } from '../../../../src/locks/redlock/core/restart-check.ts';
 import type { Safeguards } from '../../../../src/locks/redlock/voting/quorum-context.ts';
 import type { RedlockOptions } from '../../../../src/redlock.ts';
+import { tagReply, takesTag } from '../../../support/redlock/reply-tag.ts';
 import { ClientMonitor } from '../../invariant/client.ts';
 import type { Application, Clock } from './application.ts';
 import type { Input, Output, Request } from './protocol.ts';
@@ -275,13 +276,18 @@ export class RunningProcess {
   #instance(server: number): Instance {
     const evaluate: Instance['evaluate'] = (script, keys, args, signal) => {
       const isSibling = this.#isSibling.get(signal) === true;
-      const reply = this.#send({
-        kind: 'script',
-        server,
-        script,
-        call: this.#internCall(keys, args),
-        isSibling,
-      });
+      const isTagged = takesTag(script);
+      const encode = (reply: unknown) => (isTagged ? tagReply(args, reply) : reply);
+      const reply = this.#send(
+        {
+          kind: 'script',
+          server,
+          script,
+          call: this.#internCall(keys, isTagged ? args.slice(0, -1) : args),
+          isSibling,
+        },
+        encode,
+      );
       return this.#setup.replies === 'text' ? reply : reply.then(toBinary);
     };
     const info = () => this.#send({ kind: 'info', server }).then(String);
@@ -313,11 +319,13 @@ export class RunningProcess {
     };
   }
 
-  #send(request: Unnumbered<Request>): Promise<unknown> {
+  #send(request: Unnumbered<Request>, encode = (reply: unknown) => reply): Promise<unknown> {
     if (this.#isClosed[request.server] === true) return Promise.reject(CLOSED);
     const number = this.#numbers++;
     this.#requests.push({ ...request, number });
-    return new Promise((resolve, reject) => this.#awaited.set(number, [resolve, reject, request.server]));
+    return new Promise((resolve, reject) =>
+      this.#awaited.set(number, [(reply) => resolve(encode(reply)), reject, request.server]),
+    );
   }
 }
 

@@ -8,6 +8,7 @@
 import type { World } from '../../../../src/base/world.ts';
 import type { Script } from '../../../../src/client/instance.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { TAG, takesTag, untag } from '../../../support/redlock/reply-tag.ts';
 
 export interface Entry {
   readonly key: string;
@@ -43,6 +44,7 @@ export interface ScriptCall {
   /** Equal calls have equal IDs. */
   readonly id: number;
   readonly keys: readonly string[];
+  /** Without the tag, which would make all calls different. The runner adds one, and checks that the reply repeats it. */
   readonly args: readonly string[];
 }
 
@@ -197,9 +199,15 @@ export class ScriptRunner {
     this.#nowMs = host.nowMs;
     this.#load(live.filter(isNamed));
     try {
-      const result = this.#engine.evalsha(sha1, keys, [...args, JSON.stringify(host)]);
+      const tags = takesTag(script) ? [TAG] : [];
+      const result = this.#engine.evalsha(sha1, keys, [...args, ...tags, JSON.stringify(host)]);
       const [reply, published] = result as unknown as [string | number | null, ScriptResult['published']];
-      return { entries: dump(), reply: reply ?? '', isError: false, published };
+      return {
+        entries: dump(),
+        reply: tags.length > 0 ? untag(reply) : (reply ?? ''),
+        isError: false,
+        published,
+      };
     } catch (error) {
       // The message names the script's SHA1 and line, which would make equal failures of two mutants look different.
       const reply = String((error as Error).message).replace(/ script: .*/, '');

@@ -22,7 +22,7 @@ const MISTAKES = [
   {
     name: 'half the grace period',
     file: 'restart-check.ts',
-    edit: ['Math.ceil(protectedTtlMs +', 'Math.ceil(protectedTtlMs / 2 +'],
+    edit: ['withDrift(protectedTtlMs)', 'withDrift(protectedTtlMs / 2)'],
     test: 'failover',
   },
   {

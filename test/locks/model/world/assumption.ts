@@ -27,8 +27,8 @@ export type Assumption = (typeof ASSUMPTIONS)[number];
 export const GRACE_MS = 10_000;
 /** `holders-return`: half of the grace period, less an allowance for drift. */
 export const RETURN_WITHIN_MS = 4_900;
-/** `old-master-stops`: 15 s, less an allowance for drift. */
-export const OLD_MASTER_MS = 14_900;
+/** `old-master-stops`. */
+export const OLD_MASTER_MS = 15_000;
 /** `load-time`: a modelled server has this many other keys, and may take a second to load each. */
 export const LOADED_KEYS = 20;
 /** `load-time`: the limit for any server. */

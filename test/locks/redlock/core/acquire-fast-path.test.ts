@@ -8,6 +8,7 @@ import { parseAnswers } from '../../../../src/locks/redlock/core/reply.ts';
 import { acquireRequest, type Request } from '../../../../src/locks/redlock/core/request.ts';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import { createCachingEngine } from '../../../support/compile-cache.ts';
+import { TAG, untag } from '../../../support/redlock/reply-tag.ts';
 
 const RECORD = 'lock:record';
 const KEYS = keysOf('lock:', 'job');
@@ -44,8 +45,8 @@ const CASES = COUNTERS.flatMap((counter) =>
 function outcomeOf(setup: readonly Command[], request: Request, source: string) {
   const engine = createCachingEngine({ clock: 'manual' });
   for (const [name, ...argv] of setup) engine.call(name, ...argv);
-  const { keys, args } = buildCallArguments(request, HEAD, RECORD);
-  const [answer] = parseAnswers(engine.eval(source, keys, args), [request.expectedAnswer ?? 0]) ?? [];
+  const { keys, args } = buildCallArguments(request, HEAD, RECORD, TAG);
+  const [answer] = parseAnswers(untag(engine.eval(source, keys, args)), [request.expectedAnswer ?? 0]) ?? [];
   return {
     // The position in the script differs.
     answer: String(answer).replace(/^broken.*/, 'broken'),

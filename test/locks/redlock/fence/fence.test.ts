@@ -316,7 +316,7 @@ function sql(rows = 1): SqlFence {
 
 it("a Redis fence doesn't let a holder enter if the server's reply is unexpected", async () => {
   const fence = redisFence({ name: 'server', evaluate: async () => 'OK' });
-  await expect(fence.enter({ resources: ['job'], token: 1 })).rejects.toThrow('unexpected reply');
+  await expect(fence.enter({ resources: ['job'], token: 1 })).rejects.toThrow("another command's reply");
 });
 
 it.each([

@@ -49,6 +49,20 @@ const SOURCES = [
   'local a = 1\r\n\r\nreturn a.b',
   '--[[ a long\ncomment ]] return marks',
   'return token',
+  'return reply',
+  'return arg',
+  "return select('#', ...)",
+  'return false',
+  'return {}',
+  'return 1, 2',
+  'return {1, nil, 2}',
+  'return {map = {a = 1}}',
+  'return {double = 1.5}',
+  'redis.setresp(3) return false',
+  "return redis.call('PING')",
+  "return redis.pcall('INCRBY', KEYS[1], 'x')",
+  'return 1 end',
+  'return 1 --[[ unfinished',
   '(function() error("x") end)()',
   'if true then\nreturn 1',
   '\uFEFFreturn 1',
@@ -276,7 +290,7 @@ describe.each([
     'ioredis',
     (keyPrefix: string) => {
       const client = new Cluster([], { keyPrefix, lazyConnect: true });
-      vi.spyOn(client, 'sendCommand').mockResolvedValue('sent');
+      vi.spyOn(client, 'sendCommand').mockRejectedValue(new Error('sent'));
       return client;
     },
   ],
@@ -284,7 +298,7 @@ describe.each([
     'node-redis',
     (keyPrefix: string) => {
       const client = createCluster({ rootNodes: [], keyPrefix });
-      vi.spyOn(client, 'eval').mockResolvedValue('sent');
+      vi.spyOn(client, 'eval').mockRejectedValue(new Error('sent'));
       return client;
     },
   ],
@@ -292,7 +306,7 @@ describe.each([
   const run = (keyPrefix: string) => new RedisFence(open(keyPrefix)).eval(LOCK, 'return 1', ['k', BINARY]);
 
   it('a hash tag in the keyPrefix puts all keys into one hash slot', async () => {
-    expect(await run('{app}:')).toBe('sent');
+    await expect(run('{app}:')).rejects.toThrow('sent');
   });
 
   it("a keyPrefix without a hash tag doesn't", async () => {

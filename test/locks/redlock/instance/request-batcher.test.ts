@@ -2,10 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import type { Instance } from '../../../../src/client/instance.ts';
 import type { CallPrefixes } from '../../../../src/locks/redlock/core/call-prefix.ts';
+import { ReplyTags } from '../../../../src/locks/redlock/core/reply-tag.ts';
 import type { Request } from '../../../../src/locks/redlock/core/request.ts';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import { RequestBatcher } from '../../../../src/locks/redlock/instance/request-batcher.ts';
 import { SharedTimer } from '../../../../src/locks/redlock/scheduling/shared-timer.ts';
+import { tagReply } from '../../../support/redlock/reply-tag.ts';
 
 const NONE = { args: [] };
 const scripts = loadScripts();
@@ -28,6 +30,7 @@ const layout = { naming: 'prefixed' } as const;
 const options = {
   layout,
   scripts,
+  tags: new ReplyTags('0'),
   callPrefixes: () => heads,
   restartPolicy: policy,
   prefix: 'lock:',
@@ -54,9 +57,10 @@ function recordingBatcher(
 ): { batcher: RequestBatcher; calls: Call[] } {
   const calls: Call[] = [];
   const evaluate: Instance['evaluate'] = ({ name }, keys, args) => {
-    const call = { script: name.replace('-v2', ''), keys, args };
+    const call = { script: name.replace('-v2', ''), keys, args: args.slice(0, -1) };
     calls.push(call);
-    return answer(call);
+    const reply = answer(call);
+    return reply instanceof Promise ? reply.then((each) => tagReply(args, each)) : tagReply(args, reply);
   };
   return { batcher: new RequestBatcher({ name: 'one', evaluate, ...extra }, options), calls };
 }
@@ -134,24 +138,33 @@ describe('RequestBatcher', () => {
     for (const isCluster of [false, false, true, false]) {
       const evaluate: Instance['evaluate'] = async (_, keys) => void seen.push(keys);
       const batcher = new RequestBatcher({ name: 'one', evaluate, isCluster }, options);
-      for (let i = 0; i < 2; i++) await ask(batcher, request);
+      await ask(batcher, request);
     }
     expect(seen[0]).toEqual(['lock:record', '{a}']);
-    expect(seen.map((keys) => keys === seen[0])).toEqual([
-      ...[true, true, true, true],
-      ...[false, false],
-      ...[true, true],
-    ]);
-    expect(seen[4]?.[0]).toMatch(/^lock:record:\{\d+\}$/);
+    expect(seen.map((keys) => keys === seen[0])).toEqual([true, true, false, true]);
+    expect(seen[2]?.[0]).toMatch(/^lock:record:\{\d+\}$/);
+  });
+
+  it("doesn't answer a repeated request with the reply to its earlier call", async () => {
+    let firstReply: unknown;
+    const evaluate: Instance['evaluate'] = (_script, _keys, args) =>
+      (firstReply ??= tagReply(args, 'extended'));
+    const batcher = new RequestBatcher({ name: 'one', evaluate }, options);
+    const request: Request = { script: 'extend', keys: ['a'], args: [] };
+    expect(await ask(batcher, request)).toEqual(['extended']);
+    expect(String(await ask(batcher, request))).toContain("another command's reply");
   });
 
   it('runs the restart detection script and retries if the acquire script asks for it', async () => {
     let isChecked = true;
     const names: string[] = [];
-    const evaluate: Instance['evaluate'] = async ({ name }) => {
+    const evaluate: Instance['evaluate'] = async ({ name }, _, args) => {
       names.push(name);
       isChecked ||= name === 'check';
-      return name === 'check' ? 'checked both abc 0 0 -' : isChecked ? 'quarantined 5' : 'unchecked';
+      return tagReply(
+        args,
+        name === 'check' ? 'checked both abc 0 0 -' : isChecked ? 'quarantined 5' : 'unchecked',
+      );
     };
     const votes: CallPrefixes = {
       ...heads,
@@ -236,7 +249,8 @@ describe('RequestBatcher', () => {
       const world = new ManualWorld();
       const settles: ((answer: unknown) => void)[] = [];
       const reconnects: (() => void)[] = [];
-      const evaluate = () => new Promise((resolve) => void settles.push(resolve));
+      const evaluate: Instance['evaluate'] = (_script, _keys, args) =>
+        new Promise((resolve) => void settles.push((reply) => resolve(tagReply(args, reply))));
       const instance = {
         name: 'one',
         evaluate,

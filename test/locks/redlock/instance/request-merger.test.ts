@@ -12,13 +12,19 @@ const part = (name: string, script: Request['script'] = 'acquire') => ({
 
 describe('the keys and arguments of a batched script call', () => {
   it("list the server's lock metadata key, the common arguments, and then each request", () => {
-    const argv = buildCallArguments(new RequestMerger().merge([part('a'), part('b')]), HEAD, 'record');
-    expect(argv).toEqual({ callPrefix: HEAD, keys: ['record', 'a', 'b'], args: ['head', 'to a', 'to b'] });
-    expect(buildCallArguments(part('a').request, { args: [] }, 'record').keys).toEqual(['a']);
+    const argv = buildCallArguments(new RequestMerger().merge([part('a'), part('b')]), HEAD, 'record', 7);
+    expect(argv).toEqual({
+      callPrefix: HEAD,
+      tag: 7,
+      keys: ['record', 'a', 'b'],
+      args: ['head', 'to a', 'to b', '7'],
+    });
+    expect(buildCallArguments(part('a').request, { args: [] }, 'record', 7).keys).toEqual(['a']);
     const { keys } = buildCallArguments(
       part('a').request,
       { firstKey: 'record', witnessOf: (record) => `${record}:memory`, args: [] },
       'record',
+      7,
     );
     expect(keys).toEqual(['record', 'record:memory', 'a']);
   });

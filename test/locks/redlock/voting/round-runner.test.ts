@@ -14,6 +14,7 @@ import {
 import { parseVote } from '../../../../src/locks/redlock/core/vote.ts';
 import { buildContext } from '../../../../src/locks/redlock/voting/quorum-context.ts';
 import { RoundRunner } from '../../../../src/locks/redlock/voting/round-runner.ts';
+import { tagReply } from '../../../support/redlock/reply-tag.ts';
 
 const INSTANCES = 5;
 const TTL_MS = 1_000;
@@ -24,11 +25,11 @@ async function openRunner(instancesToAsk: readonly number[]) {
   const settles = new Map<number, (reply: string) => void>();
   const instances = Array.from({ length: INSTANCES }, (_, index) => ({
     name: `instance-${index}`,
-    evaluate: ({ name }: { name: string }) =>
+    evaluate: ({ name }: { name: string }, _: unknown, args: readonly string[]) =>
       new Promise((resolve) => {
         if (name === 'check') resolve('checked both id 0 0 0 id/ -');
         else if (!settles.has(index)) settles.set(index, resolve);
-      }),
+      }).then((reply) => tagReply(args, reply)),
   }));
   const context = buildContext(
     instances,

@@ -4,6 +4,7 @@
  */
 import type { Redis } from 'ioredis';
 import type { Script } from '../../../../src/client/instance.ts';
+import { TAG, untag } from '../../../support/redlock/reply-tag.ts';
 import { type Entry, type Host, type ScriptOutcome, withHostPrelude } from '../../model/machine/server.ts';
 import type { Call } from './session.ts';
 
@@ -70,12 +71,12 @@ export function evaluateOnRedis(redis: Redis) {
     const script = await digestOf(CLOCK_PRELUDE + withHostPrelude(source));
     const [, result, dumped] = await Promise.all([
       redis.evalsha(load, 0, JSON.stringify(entries)),
-      redis.evalsha(script, keys.length, ...keys, ...args, JSON.stringify(host)),
+      redis.evalsha(script, keys.length, ...keys, ...args, TAG, JSON.stringify(host)),
       redis.evalsha(dump, 0),
     ]);
     const [reply, published] = result as [string | number, ScriptOutcome['published']];
     const after = (dumped as readonly DumpedEntry[]).map(toEntry).sort((a, b) => (a.key < b.key ? -1 : 1));
-    return { reply, published, isError: false, entries: after };
+    return { reply: untag(reply), published, isError: false, entries: after };
   };
 }
 

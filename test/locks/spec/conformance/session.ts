@@ -26,7 +26,7 @@ export interface Call {
   readonly args: readonly string[];
 }
 
-/** The scripts under test, and a server that runs one on given keys. */
+/** The scripts under test, and a server that runs one on given keys. It adds the call's tag, and checks the reply's. */
 export interface Implementation {
   readonly scripts: Scripts;
   evaluate(
@@ -80,10 +80,11 @@ export class Session {
             reply,
             batch.map((each) => each.request.expectedAnswer ?? 1),
           )?.map((answer) => (typeof answer === 'number' ? [word, String(answer)] : answer));
+    const { keys, args } = buildCallArguments(request, head, RECORD, 0);
     await this.#compare(
       request.script,
       client,
-      buildCallArguments(request, head, RECORD),
+      { keys, args: args.slice(0, -1) },
       batch.map(({ apply }) => apply),
       parse,
     );

@@ -1,0 +1,51 @@
+/**
+ * Keeps an instance's exceptions out of the locks. Its methods run the application's code: an adapter, or a Proxy that throws
+ * while it has no client. The locks call them from timers, and while they hold a name's turn or a slot of the throttle.
+ *
+ * A throw counts as an outage: requests fail with it, and it is the connection's error. core/call.ts catches those of scripts.
+ */
+
+import { tryOrUndefined } from '../../../base/error.ts';
+import type { Instance, Unsubscribe } from '../../../client/instance.ts';
+import { toError } from '../core/call.ts';
+
+export function guardInstance(instance: Instance): Instance {
+  const { name, isCluster, weakness, lastSeenRestartRecords, evaluateOnDisk, info, syncedRun, subscribe } =
+    instance;
+  return {
+    name,
+    isCluster: isCluster === true,
+    ...(weakness && { weakness }),
+    ...(lastSeenRestartRecords && { lastSeenRestartRecords }),
+    evaluate: (script, keys, args, signal) => instance.evaluate(script, keys, args, signal),
+    ...(evaluateOnDisk && { evaluateOnDisk: evaluateOnDisk.bind(instance) }),
+    ...(info && { info: async () => info.call(instance) }),
+    ...(syncedRun && { syncedRun: async () => syncedRun.call(instance) }),
+    ...(subscribe && {
+      subscribe: async (...args): Promise<Unsubscribe> => {
+        const unsubscribe = await subscribe.apply(instance, args);
+        return () => tryOrUndefined(unsubscribe);
+      },
+    }),
+    connectionError: () => {
+      try {
+        return instance.connectionError?.();
+      } catch (error) {
+        return toError(error);
+      }
+    },
+    isClosed: () => tryOrUndefined(() => instance.isClosed?.()) === true,
+    isReconnecting: () => tryOrUndefined(() => instance.isReconnecting?.()) === true,
+    maxQueueMs: () => tryOrUndefined(() => instance.maxQueueMs?.()),
+    lastFailedProbeAtMs: () =>
+      tryOrUndefined(() => instance.lastFailedProbeAtMs?.()) ?? Number.POSITIVE_INFINITY,
+    probeServer: (world) => tryOrUndefined(() => instance.probeServer?.(world)),
+    leaveReplica: (nowMs) => tryOrUndefined(() => instance.leaveReplica?.(nowMs)),
+    dropSubscriptions: () => tryOrUndefined(() => instance.dropSubscriptions?.()),
+    lastDisconnectAtMs: (world) => instance.lastDisconnectAtMs?.(world),
+    onReconnect: (listener) => instance.onReconnect?.(listener),
+    onClosed: (listener) => instance.onClosed?.(listener),
+    close: async () => instance.close?.(),
+    withdrawRequests: async (reason, world) => instance.withdrawRequests?.(reason, world),
+  };
+}
