@@ -3,7 +3,7 @@
  * client is a `Redlock`, and each has its own clock, which follows one manual true time.
  *
  * Every grant is checked against the two safety properties: no other client holds the lock, and its fencing token is
- * the largest so far.
+ * the largest so far. Readers are only compared with writers.
  *
  * This file and those two tests use only the public API, so you can copy them into your own project.
  */
@@ -82,6 +82,7 @@ export class Deployment {
   /** Called after each grant that has passed the checks. */
   onGrant = () => {};
   #lastToken = 0;
+  #lastWriterToken = 0;
   #stepCount = 0;
   #failure: unknown;
 
@@ -159,9 +160,13 @@ export class Deployment {
 
   checkGrant(client: Client, { token }: Lock): void {
     const holders = this.clients.filter((other) => other === client || other.isHolding);
-    assert(holders.length === 1, 'two clients hold the lock');
-    assert(token > this.#lastToken, 'a fencing token does not increase');
-    this.#lastToken = token;
+    assert(holders.length === 1 || holders.every(({ isReader }) => isReader), 'two clients hold the lock');
+    assert(
+      token > (client.isReader ? this.#lastWriterToken : this.#lastToken),
+      'a fencing token does not increase',
+    );
+    this.#lastToken = Math.max(this.#lastToken, token);
+    if (!client.isReader) this.#lastWriterToken = token;
     this.onGrant();
   }
 
@@ -178,6 +183,8 @@ export class Client {
   readonly connections: readonly EngineConnection[];
   /** The servers from which it is cut off. */
   readonly cutLinks = new Set<number>();
+  /** Whether its latest call was for a read lock. */
+  isReader = false;
   readonly #rate: number;
   readonly #locks: Redlock;
   readonly #deployment: Deployment;
@@ -211,9 +218,10 @@ export class Client {
    * Does nothing while the client holds the lock, and cancels its previous call if that is still waiting. The promise
    * never rejects.
    */
-  async acquire(options: Pick<LockOptions, 'ttlMs' | 'waitMs' | 'renew'>): Promise<void> {
+  async acquire(options: Pick<LockOptions, 'ttlMs' | 'waitMs' | 'renew' | 'shared'>): Promise<void> {
     if (this.isHolding) return;
     this.release();
+    this.isReader = options.shared === true;
     this.#deployment.longestTtlMs = Math.max(this.#deployment.longestTtlMs, options.ttlMs ?? 0);
     const { signal } = (this.#waiting = new AbortController());
     try {

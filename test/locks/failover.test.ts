@@ -26,7 +26,7 @@ const LONG_TTL_MS = 30_000;
 /** Outlasts the grace period after a failover, even with `maxTtlMs`. */
 const IDLE_MS = 40_000;
 
-type LockKind = 'short' | 'long' | 'renewed';
+type LockKind = 'short' | 'long' | 'renewed' | 'read' | 'long read';
 type Fault = { readonly overlapMs: number } | 'planned' | 'snapshot' | 'lost';
 
 const protectedTtlMs = ({ options }: Deployment) => options.maxTtlMs ?? DEFAULT_TTL_MS;
@@ -49,8 +49,13 @@ async function releaseAll(deployment: Deployment): Promise<void> {
 
 function acquire(index: number, kind: LockKind) {
   return step(`client ${index} acquires a ${kind} lock`, ({ clients, options }) => {
-    const ttlMs = options.maxTtlMs ?? (kind === 'long' ? LONG_TTL_MS : DEFAULT_TTL_MS);
-    void clients[index]?.acquire({ ttlMs, waitMs: 60_000, renew: kind === 'renewed' });
+    const ttlMs = options.maxTtlMs ?? (kind.startsWith('long') ? LONG_TTL_MS : DEFAULT_TTL_MS);
+    void clients[index]?.acquire({
+      ttlMs,
+      waitMs: 60_000,
+      renew: kind === 'renewed',
+      shared: kind.endsWith('read'),
+    });
   });
 }
 
@@ -91,9 +96,17 @@ const hold = (ms: number) =>
     deployment.clients[0]?.release();
   });
 const release = step('everybody releases', releaseAll);
+const handOver = step('the holder releases', ({ holder }) => holder?.release());
+const extend = step('the holder extends', (each) => each.holder?.extend(each.longestTtlMs));
+const isStillHeld = step('client 1 still holds the lock', ({ clients }) =>
+  expect(clients[1]?.isHolding).toBe(true),
+);
 const saveData = step('the replicas and snapshots catch up', (deployment) => deployment.saveData());
 const cutOffAll = step('everybody is cut off', (deployment) => deployment.cutOff(deployment.clients));
 const newRival = step('the rival is a new process', (deployment) => deployment.replaceRival());
+const endOfSecond = step("the servers' second is almost over", (deployment) =>
+  deployment.pass((1_990 - (deployment.serverClocks[0]!.nowMs() % 1_000)) / FAST),
+);
 const setBack = step('the next servers are behind', ({ serverClocks }) => {
   for (const clock of serverClocks) clock.stepWallClock(-CLOCK_BEHIND_MS);
 });
@@ -116,12 +129,11 @@ const takeTurns = step('each client gets the lock', async (deployment) => {
 });
 
 const client = fc.constantFrom(0, 1);
-const acquisition = (kind: LockKind) => client.map((index) => acquire(index, kind));
+const acquisition = (...kinds: LockKind[]) =>
+  fc.tuple(client, fc.constantFrom(...kinds)).map((args) => acquire(...args));
 const calls = fc.array(
   fc.oneof(
-    acquisition('short'),
-    acquisition('long'),
-    acquisition('renewed'),
+    { weight: 3, arbitrary: acquisition('short', 'long', 'renewed', 'read') },
     client.map((index) =>
       step(`client ${index} moves to the new master`, (deployment) => {
         deployment.clients[index]?.reconnect();
@@ -129,10 +141,7 @@ const calls = fc.array(
       }),
     ),
     fc.integer({ min: 1, max: 12 }).map((s) => pass(1_000 * s)),
-    fc.constantFrom(
-      step('the holder releases', ({ holder }) => holder?.release()),
-      saveData,
-    ),
+    fc.constantFrom(handOver, extend, saveData),
   ),
   { maxLength: 4 },
 );
@@ -151,11 +160,12 @@ function scenarios(servers: number, oldMasterMs = OLD_MASTER_MS) {
     fc.tuple(some, fc.constantFrom(...faults)).map(([failed, fault]) => fail(failed, fault));
   const [longest, abrupt] = [{ overlapMs: oldMasterMs }, { overlapMs: 0 }];
   const anyFailure = failure(longest, longest, { overlapMs: 3_000 }, abrupt, 'planned', 'snapshot', 'lost');
+  const rollback = failure('snapshot', abrupt);
   const holderIsAway = (lock: fc.Arbitrary<Step>) =>
     fc.oneof(
       // `witnessed-loss`: only a client that knows the server can notice that it has lost everything.
       sequence(lock, just(cutOff), failure('lost'), just(lastMoment)),
-      sequence(just(newRival), lock, just(cutOff), failure('snapshot', abrupt), just(lastMoment)),
+      sequence(just(newRival), lock, just(cutOff), rollback, just(lastMoment)),
     );
   const lastGrant = sequence(just(hold(oldMasterMs - 10)), acquisition('short'), just(cutOff, lastMoment));
   return {
@@ -177,8 +187,40 @@ function scenarios(servers: number, oldMasterMs = OLD_MASTER_MS) {
       just(fail(all, { overlapMs: IDLE_MS + oldMasterMs }), release, pass(IDLE_MS), failBack),
       lastGrant,
     ),
-    'a lock is lost as soon as it is granted': holderIsAway(acquisition('short')),
-    'a lock outlasts the grace period': holderIsAway(acquisition('long')),
+    'a lock is lost as soon as it is granted': holderIsAway(acquisition('short', 'read')),
+    'a lock outlasts the grace period': holderIsAway(acquisition('long', 'long read')),
+    'a lock comes back without its extension': sequence(
+      acquisition('short', 'long', 'long read'),
+      just(saveData, pass(5_000), extend, cutOff),
+      rollback,
+      just(lastMoment),
+    ),
+    'a lock comes back with its previous holder and its queue': sequence(
+      fc.constantFrom(acquire(0, 'short'), acquire(0, 'read')),
+      fc.constantFrom(acquire(1, 'short'), acquire(1, 'long')),
+      just(pass(100), saveData, handOver, pass(100), cutOff),
+      rollback,
+      just(pass(6_000), isStillHeld, lastMoment),
+    ),
+    'a reader asks for a lock that was lost': sequence(
+      acquisition('short'),
+      just(cutOff),
+      rollback,
+      just(acquire(2, 'read'), lastMoment),
+    ),
+    // The replica inherits a grace period that ends too soon.
+    'a master fails over during its grace period': sequence(
+      just(acquire(0, 'renewed')),
+      failure('lost', 'snapshot'),
+      just(pass(3_000), saveData, fail(all, longest)),
+      lastGrant,
+    ),
+    // Redis counts its uptime in whole seconds, so it then appears to have started a second ago.
+    'a restart is noticed just after a full second': sequence(
+      just(endOfSecond),
+      acquisition('short'),
+      just(cutOff, cutOffAll, fail(all, 'snapshot'), pass(20), newRival, acquire(2, 'short'), lastMoment),
+    ),
     "the next server's clock is behind": sequence(just(setBack), failure('lost', 'snapshot', abrupt)),
     'nobody notices a restart until the grace period is over': sequence(
       failure(abrupt, 'lost'),
