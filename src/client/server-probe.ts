@@ -44,7 +44,8 @@ export function probeMethodsOf(watch: ConnectionWatch, client: ProbedClient): Pr
     probeServer: (world) => {
       const probe = probesByWatch.get(watch) ?? new ServerProbe(watch);
       probesByWatch.set(watch, probe);
-      void probe.runIfDue(client, world);
+      // A wrapper may throw while it has no client. The next probe tries again.
+      probe.runIfDue(client, world).catch(() => {});
     },
   };
 }

@@ -3,15 +3,15 @@
 const printedWarnings = new Set<string>();
 
 /** Emits a warning. docs/errors.md explains each code. */
-export function warn(code: string, message: string): void {
-  process.emitWarning(message, { type: 'TidelockWarning', code });
+export function warn(code: string, message: string, detail?: string): void {
+  process.emitWarning(message, { type: 'TidelockWarning', code, ...(detail !== undefined && { detail }) });
 }
 
 /** Emits a warning, unless this process has emitted the same message before. */
-export function warnOnce(code: string, message: string): void {
+export function warnOnce(code: string, message: string, detail?: string): void {
   if (printedWarnings.has(message)) return;
   printedWarnings.add(message);
-  warn(code, message);
+  warn(code, message, detail);
 }
 
 /** Warns about input that has no effect. Use it where throwing would break a call that an earlier release accepted. */

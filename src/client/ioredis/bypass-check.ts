@@ -32,16 +32,15 @@ export class BypassCheck {
     if (this.#state === 'safe') bypass();
     if (this.#state !== 'unknown') return;
     this.#state = 'checking';
-    fetchServerKey(ioredisTransport(this.#client), key).then(
-      (serverKey) => {
+    fetchServerKey(ioredisTransport(this.#client), key)
+      .then((serverKey) => {
         this.#state = serverKey === (this.#client.options?.keyPrefix ?? '') + key ? 'safe' : 'unsafe';
         if (this.isSafe) bypass();
         else warnOfRewrittenKeys(this.#name);
-      },
-      () => {
+      })
+      .catch(() => {
         this.#state = 'unknown';
-      },
-    );
+      });
   }
 }
 

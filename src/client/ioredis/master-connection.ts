@@ -4,6 +4,8 @@
  * Reconnecting that client would silently drop the state of its connection, such as a WATCH, and a stale transaction would
  * then commit. So the locks use a duplicate instead, until the client reconnects by itself or selects another database.
  */
+
+import { tryOrUndefined } from '../../base/error.ts';
 import type { ConnectionWatch } from '../connection-watch.ts';
 import { ReconnectLimit } from '../reconnect-limit.ts';
 import { selectedDatabaseOf } from './internals.ts';
@@ -124,7 +126,7 @@ class MasterConnection {
     discard(this.current);
     this.current = next;
     // A client that is disconnected reports its own reconnect.
-    if (this.#client?.status !== 'ready') return;
+    if (tryOrUndefined(() => this.#client?.status !== 'ready')) return;
     this.#watch.noteDisconnect();
     this.#watch.reconnectListeners.callAll();
   }

@@ -1,4 +1,6 @@
 /** Watches the connection of an ioredis or iovalkey client, ends its back-off early, and removes requests from its offline queue. */
+
+import { tryOrUndefined } from '../../base/error.ts';
 import { type ConnectionWatch, connectionWatchOf, type Emitter } from '../connection-watch.ts';
 import { findBoundClient } from '../transport/wrapper.ts';
 import {
@@ -25,7 +27,7 @@ export function watchOf(given: object): ConnectionWatch {
   // ioredis only logs an error if the client has no listener of its own, but its socket still has it.
   return connectionWatchOf(client, {
     identity: identityOf(given),
-    findCloseError: () => socketOf(client)?.errored,
+    findCloseError: () => tryOrUndefined(() => socketOf(client)?.errored),
     listNodes: () => (client as { nodes?(): readonly Emitter[] }).nodes?.() ?? [],
   });
 }
@@ -69,7 +71,7 @@ export class OfflineRequests {
 
   /** Rejects the queued requests and all that are queued later. The user's commands keep their order. */
   withdraw(reason: Error): void {
-    const queue = offlineQueueOf(this.#client);
+    const queue = tryOrUndefined(() => offlineQueueOf(this.#client));
     this.#withdrawal = reason;
     if (queue === undefined) return;
     for (let left = queue.length; left > 0; left--) {

@@ -110,7 +110,7 @@ export class Operation implements RetryPolicy {
         const hasWaited = !held.params.wasUncontended || waitMs < firstWaitMs;
         if (hasWaited && !this.#isWaitingOutGrace)
           this.#padFailedAttemptsTo(Math.min(this.#countStartedRetryDelays(), retries));
-        if (held.winningRound.hasRefusal) this.#emitVoteErrors(held.verdicts);
+        if (held.winningRound.hasRefusal) this.#emitRefusalsOf(held);
         return this.#createLock(held, given);
       } catch (error) {
         if (!(error instanceof LockUnavailable)) throw error;
@@ -384,6 +384,16 @@ export class Operation implements RetryPolicy {
   #recordFailedAttempt(replies: readonly ServerVerdict[]): void {
     const stats = this.#emitVoteErrors(replies);
     if (this.#settings.retryCount !== -1) this.#failedAttempts.push(stats);
+  }
+
+  /** If a listener throws, the caller never receives the lock, so it is released. */
+  #emitRefusalsOf(held: HeldLock): void {
+    try {
+      this.#emitVoteErrors(held.verdicts);
+    } catch (error) {
+      void held.release();
+      throw error;
+    }
   }
 
   /** Emits an event for each vote against. */

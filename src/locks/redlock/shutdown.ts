@@ -145,7 +145,8 @@ export class Shutdown {
     context.renewalCancellations.close();
     this.#giveUpLocksInUse();
     const locks = [...this.heldLocks.toArray(), ...this.#endedLocks];
-    await Promise.all(
+    // A release rejects if the user's telemetry throws, which must not leave the connections open.
+    await Promise.allSettled(
       locks.filter((held) => held.isReleased || !this.isDraining).map((held) => held.release()),
     );
     await this.#stopServices();

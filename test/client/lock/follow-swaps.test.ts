@@ -1,9 +1,10 @@
 /** Locks on a wrapper that doesn't always use the same client. */
+import { EventEmitter } from 'node:events';
 import { Redis } from 'ioredis';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ManualWorld } from '../../../src/base/world.ts';
 import { followSwaps } from '../../../src/client/lock/follow-swaps.ts';
-import { Engine } from '../../../src/index.ts';
+import { Engine, manualClock } from '../../../src/index.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { lazily, traceCalls } from '../wrapper.ts';
 
@@ -48,4 +49,66 @@ it('a new client always counts as a reconnect, and an earlier one once in five s
     counts.push(onReconnect.mock.calls.length);
   }
   expect([counts, adapt.mock.calls.length]).toEqual([[1, 2, 2, 3, 3, 4], 3]);
+});
+
+it('a name can be locked again after the wrapper has had no client for a moment', async () => {
+  const engine = new Engine();
+  onTestFinished(() => engine.close());
+  const client = new Redis((await engine.listen()).port as number);
+  onTestFinished(() => client.disconnect());
+  const getClient = vi.fn(() => client);
+  const locks = new Redlock([lazily(getClient)]);
+  onTestFinished(() => locks.close());
+  const lock = await locks.acquire('held', { ttlMs: 300_000 });
+  getClient.mockImplementation(() => {
+    throw new Error('not connected');
+  });
+  await expect(locks.tryAcquire('job')).rejects.toMatchObject({
+    name: 'LockUnavailable',
+    message: expect.stringContaining('not connected'),
+  });
+  await lock.release();
+  getClient.mockImplementation(() => client);
+  for (const name of ['job', 'held']) expect(await locks.using(name, () => name)).toBe(name);
+});
+
+it('callers back off while a wrapper replaces each client that gives up, and check the server afterwards', async () => {
+  const clock = manualClock();
+  const engine = new Engine({ clock });
+  let [isDown, openCount] = [false, 0];
+  const scripts: string[] = [];
+  /** Like a client that never reconnects. */
+  const open = () => {
+    const client = Object.assign(new EventEmitter(), { isEnded: false });
+    openCount++;
+    if (isDown) void clock.sleep(2).then(() => end(client));
+    return client;
+  };
+  const end = (ended: EventEmitter) => Object.assign(ended, { isEnded: true }).emit('end');
+  let client = open();
+  const instance = followSwaps(
+    () => (client = client.isEnded ? open() : client),
+    (own = client) => ({
+      name: 'one',
+      isClosed: () => own.isEnded,
+      onClosed: (listener) => void own.on('end', listener),
+      evaluate: async ({ name, source }, keys, args) => {
+        if (isDown) throw await clock.sleep(2).then(() => new Error('Connection is closed.'));
+        scripts.push(name);
+        return engine.eval(source, keys, args);
+      },
+    }),
+  );
+  const locks = new Redlock([instance], { clock, retry: () => 100 });
+  await locks.using('job', () => {});
+  isDown = true;
+  end(client);
+  scripts.length = 0;
+  const acquiring = locks.acquire('job');
+  await clock.advanceAsync(1_000);
+  // Each of the ten attempts also sends a release, which is retried.
+  expect(openCount).toBeLessThan(50);
+  isDown = false;
+  await clock.advanceUntil(acquiring);
+  expect(scripts).toContain('check');
 });

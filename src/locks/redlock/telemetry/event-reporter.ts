@@ -3,6 +3,8 @@
  * listeners, reporting an event only increments a counter.
  */
 import { type Channel, channel } from 'node:diagnostics_channel';
+import { warnOnce } from '../../../base/input/warning.ts';
+import { toError } from '../core/call.ts';
 import { LOCK_CHANNELS, type LockEvent, type LockEvents } from './event.ts';
 
 /** Totals since the `Redlock` was created. See {@link Redlock.counters}. */
@@ -35,7 +37,7 @@ export interface LockSpan<T> {
 
 /**
  * Receives the spans and events of a `Redlock`. Use {@link openTelemetry}, or implement it for another monitoring
- * system.
+ * system. If a method throws, the locks carry on and emit a warning. Only `release` rejects if `record` throws.
  */
 export interface LockTelemetry {
   /** Calls `run` inside a span, and passes on its result or error. */
@@ -72,7 +74,13 @@ class EventChannel<Event extends LockEvent> {
     if (!this.hasListeners) return;
     const event = make();
     this.#channel.publish(event);
-    this.#telemetry?.record(event);
+    try {
+      this.#telemetry?.record(event);
+    } catch (error) {
+      // A release is complete by now. Other events are reported in the middle of an operation, or from a timer.
+      if (event.kind === 'release') throw error;
+      warnOfTelemetryError('record', error);
+    }
   }
 }
 
@@ -111,6 +119,28 @@ export class EventReporter {
 
   /** Runs an operation, inside a span if there is telemetry. */
   span<T>(span: LockSpan<T>, run: () => Promise<T>): Promise<T> {
-    return this.#telemetry === undefined ? run() : this.#telemetry.span(span, run);
+    return this.#telemetry === undefined ? run() : runInSpan(this.#telemetry, span, run);
   }
+}
+
+/** Runs an operation exactly once, and passes on its own outcome, even if the telemetry throws before or after it. */
+async function runInSpan<T>(telemetry: LockTelemetry, span: LockSpan<T>, run: () => Promise<T>): Promise<T> {
+  let outcome: Promise<T> | undefined;
+  const runOnce = () => (outcome ??= run());
+  try {
+    await telemetry.span(span, runOnce);
+  } catch (error) {
+    await runOnce();
+    warnOfTelemetryError('span', error);
+  }
+  return runOnce();
+}
+
+/** Only the first error is shown, because one for each lock would flood the log. */
+function warnOfTelemetryError(method: keyof LockTelemetry, error: unknown): void {
+  warnOnce(
+    'TIDELOCK_TELEMETRY',
+    `Your telemetry.${method} threw, so some lock telemetry is missing. The locks aren't affected.`,
+    toError(error).stack,
+  );
 }
