@@ -108,8 +108,10 @@ const isAnonymous = ({ sha1, functionName, prefix }: Mention): boolean =>
 
 /** A file and line identify a script, unless the log's SHA1 shows that the server ran another version of it. */
 const isGuess = (mention: Mention, { isFoundByFile, isLineMatched }: Match): boolean =>
-  (mention.line !== undefined && !isLineMatched) ||
-  (isFoundByFile ? mention.sha1 !== undefined : isAnonymous(mention));
+  isFoundByFile ? mention.sha1 !== undefined || !isLineMatched : isAnonymous(mention);
+
+const isFoundBySha1 = ({ sha1 }: Mention, { isFoundByFile }: Candidate): boolean =>
+  sha1 !== undefined && !isFoundByFile;
 
 const linesOf = (source: ByteString): readonly string[] => toText(source).split(LINE_BREAK);
 
@@ -117,7 +119,7 @@ const linesOf = (source: ByteString): readonly string[] => toText(source).split(
 function findMatches(mention: Mention, search: ScriptSearch): readonly Match[] {
   const all = search.find(mention, createLineChecks(mention)).map((candidate) => {
     const script = search.locate(candidate);
-    const line = findFailedLine(mention, script);
+    const line = findFailedLine(mention, script, isFoundBySha1(mention, candidate));
     return {
       ...candidate,
       script,
@@ -150,6 +152,7 @@ function createLineChecks(mention: Mention): LineChecks {
 function findFailedLine(
   { line, file, mayBeOneLineLate, message = '' }: Mention,
   script: LocatedScript,
+  isSameText: boolean,
 ): number | undefined {
   if (line === undefined) return undefined;
   const lines = linesOf(script.source);
@@ -163,10 +166,10 @@ function findFailedLine(
     file,
     origins.filter((origin) => origin.line === line),
   );
-  // A file in another directory may only share the name, so its line must also fit the error.
+  // A file in another directory may only share the name, so its line must fit the error, or its SHA1 must match.
   return (
     closest.find(({ scriptLine }) => fits(scriptLine)) ??
-    closest.find((each) => ratePath(file, each.file) === Infinity)
+    closest.find((each) => ratePath(file, each.file) === Infinity || (isSameText && each.scriptLine === line))
   )?.scriptLine;
 }
 
@@ -219,12 +222,13 @@ function formatResult(mention: CountedMention, matches: readonly Match[], root: 
   if (matches.length > 1)
     return [
       `${error === '' ? 'Several scripts match' : error}${count > 1 ? ` (${count} times)` : ''}`,
-      `  The log has no SHA1, and ${matches.length} scripts fit what it says:`,
+      `  ${sha1 === undefined ? 'The log has no SHA1' : 'No script has the logged SHA1'}, and ${matches.length} scripts fit what it says:`,
       ...matches
         .slice(0, MAX_LISTED_MATCHES)
-        .map(
-          (each) =>
-            `    ${formatPlace(each, root)}  ${shorten(linesOf(each.source)[each.line - 1]?.trim() ?? '')}`,
+        .map((each) =>
+          mention.line !== undefined && !each.isLineMatched
+            ? `    ${formatFile(each, root)}  (no line matches the error)`
+            : `    ${formatPlace(each, root)}  ${shorten(linesOf(each.source)[each.line - 1]?.trim() ?? '')}`,
         ),
       ...(matches.length > MAX_LISTED_MATCHES ? [`    and ${matches.length - MAX_LISTED_MATCHES} more`] : []),
       ...advice,
@@ -241,19 +245,22 @@ function formatMatch(
     advice,
   }: { readonly root: string; readonly details: readonly string[]; readonly advice: readonly string[] },
 ): readonly string[] {
-  const { sha1, functionName, message = '', durationMs, count } = mention;
+  const { functionName, message = '', durationMs, count } = mention;
   const slow = durationMs === undefined ? undefined : explainSlowCall(match.source, functionName, root);
   const took = `took ${count > 1 ? 'up to ' : ''}${durationMs?.toLocaleString('en')} ms`;
   const isLineUnknown = !match.isLineMatched && (message !== '' || mention.line !== undefined);
   const path = toDisplayPath(root, match.target ?? savedScriptPath(match.source));
   const marked = slow?.line === undefined ? match : { ...match, line: slow.line, isLineMatched: true };
-  const place = isLineUnknown
-    ? toDisplayPath(root, match.script.originOf(match.line).file)
-    : formatPlace(marked, root);
+  const place = isLineUnknown ? formatFile(match, root) : formatPlace(marked, root);
   return [
     `${place}  ${slow ? took : toText(bytes(message))}`.trimEnd(),
     ...(details.length > 0 ? [`  ${details.join(', ')}`] : []),
-    ...(sha1 === undefined || match.isFoundByFile ? [`  ${describeDoubt(mention, match)}`] : []),
+    ...(isFoundBySha1(mention, match) ? [] : [`  ${describeDoubt(mention, match)}`]),
+    ...(assumesCopy(mention, match)
+      ? [
+          `  This assumes that ${mention.file} is an unchanged copy of ${formatFile(match, root)}. If it isn't, look at line ${mention.line} of the deployed file.`,
+        ]
+      : []),
     ...(mention.mayBeOneLineLate
       ? ['  The line may be off by one, because some versions of Dragonfly count an extra line.']
       : []),
@@ -281,6 +288,16 @@ function withoutGuardOperands(mention: Mention): Mention {
   });
   return { ...mention, operands: [String(keys.length), ...keys, ...args] };
 }
+
+/** Whether the line comes from another path than the logged one. Expanding includes moves lines, but keeps the SHA1. */
+function assumesCopy(mention: Mention, match: Match): boolean {
+  if (mention.file === undefined || !match.isLineMatched) return false;
+  if (isFoundBySha1(mention, match) && match.line === mention.line) return false;
+  return toDisplayPath('.', mention.file) !== formatFile(match, '.');
+}
+
+const formatFile = ({ script, line }: Match, root: string): string =>
+  toDisplayPath(root, script.originOf(line).file);
 
 function formatPlace({ script, line }: Match, root: string): string {
   const origin = script.originOf(line);

@@ -417,6 +417,33 @@ it.each<[deployed: string, others: ProjectFiles]>([
     });
 });
 
+it('says if the marked line is only right for a copy of the source', async () => {
+  const include = '--- @include "head"\n';
+  const body = 'stock = stock + 1\n'.repeat(5);
+  enterProject({ 'src/buy.lua': include + body, 'src/head.lua': HEAD });
+  const error = `ERR ${ARITHMETIC} script: ${sha1Of(include + HEAD + body)}, on @dist/buy.lua:5.`;
+  for (const message of [error, `dist/buy.lua:5: ${ARITHMETIC}`]) {
+    expect((await run(message)).text).toContain(
+      'assumes that dist/buy.lua is an unchanged copy of src/buy.lua',
+    );
+    expect((await run(message.replace('dist/', 'src/'))).text).not.toMatch(/assumes|SHA1 differs/);
+  }
+});
+
+it('trusts the line of a deployed file if the SHA1 matches, however it calls Redis', async () => {
+  const source = "local send = redis.call\nreturn send('EXPIRE', 'a', 1.5)";
+  enterProject({ 'src/buy.lua': source });
+  const { text } = await run(errorOf(source).replaceAll('user_script', 'dist/buy.lua'));
+  expect(text).toContain('> 2 | return send');
+  expect(text).not.toContain('assumes');
+});
+
+it('lists no line of files that only share the logged name', async () => {
+  enterProject({ 'a/buy.lua': COMMENTED, 'b/buy.lua': `${COMMENTED}\n` });
+  const { text } = await run(`ERR ${ARITHMETIC} script: ${sha1Of('gone')}, on @dist/buy.lua:2.`);
+  expect(text).toMatch(/No script has the logged SHA1.*\n +a\/buy\.lua {2}\(no line matches/);
+});
+
 it('lists the files that a deployed path fits equally well', async () => {
   enterProject({ 'a/buy.lua': COMMENTED, 'b/buy.lua': `${COMMENTED}\n` });
   expect(await run(errorIn('dist/buy.lua', 'valkey-9.1'))).toEqual({
@@ -426,14 +453,14 @@ it('lists the files that a deployed path fits equally well', async () => {
 });
 
 it.each([
-  `ERR ${ARITHMETIC} script: ${sha1Of(COMMENTED)}, on @dist/renamed.lua:2.`,
-  `ERR ${ARITHMETIC} script: ${sha1Of(COMMENTED)}, on @user_script:60.`,
-  `dist/buy.lua:2: ${ARITHMETIC}`,
-])('marks no line for %j', async (message) => {
+  [`ERR ${ARITHMETIC} script: ${sha1Of(COMMENTED)}, on @dist/renamed.lua:2.`, 0],
+  [`ERR ${ARITHMETIC} script: ${sha1Of(COMMENTED)}, on @user_script:60.`, 0],
+  [`dist/buy.lua:2: ${ARITHMETIC}`, 1],
+])('marks no line for %j, and exits with %i', async (message, exitCode) => {
   enterProject({ 'src/buy.lua': COMMENTED });
   const { code, text } = await run(message);
   expect([code, text]).toEqual([
-    1,
+    exitCode,
     expect.stringMatching(/^src\/buy\.lua {2}.*No line of this script matches/s),
   ]);
   expect(text).not.toMatch(/> \d/);
