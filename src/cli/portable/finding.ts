@@ -5,6 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { type ByteString, fromText, toText } from '../../base/bytes.ts';
+import { hashTagOf } from '../../base/cluster/hash-slot.ts';
 import { isFixedByHashTag, suggestFix } from '../../embedded/portable/explanation.ts';
 import {
   findWithWorstVerdict,
@@ -145,7 +146,7 @@ export function findingsOf(scripts: CheckedScripts, locate: ScriptLocator): read
 }
 
 const HASH_TAG_RULE =
-  "Put braces around the ID of the user or queue, not around a common prefix. Use a separate call for a key that all of them share, and ARGV for values that aren't keys. To get suggested names, test with two IDs.";
+  "Put braces around the ID of the user or queue, not around a common prefix. Use a separate call for a key that all of them share, and ARGV for values that aren't keys. Names are only suggested if your tests use two IDs and one tag fits each.";
 
 function describeFix(rule: PortabilityRule, keys: readonly TaggedKey[]): string | undefined {
   const fix = suggestFix(rule);
@@ -155,7 +156,8 @@ function describeFix(rule: PortabilityRule, keys: readonly TaggedKey[]): string 
   const limit = keys[0]!.isPartlyChecked
     ? ` (only checked for each script's first ${MAX_GROUPED_KEYS.toLocaleString('en')} keys)`
     : '';
-  return `${fix}, as in ${names.join(' and ')}${limit}`;
+  const assumption = `This assumes that "${hashTagOf(names[0]!)}" identifies one user or queue. If all of them share it, as with a prefix or a time window, they would all be on one node.`;
+  return `${fix}, as in ${names.join(' and ')}${limit}. ${assumption}`;
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Chooses hash tags for the keys of all recorded calls at once. Keys that calls connect, even indirectly, need one tag,
  * which must be a run of whole segments that all of them contain. A name alone doesn't tell a user's ID from a prefix
- * that all users share, so a tag is only suggested if the calls show that it varies.
+ * that all users share, so the ID is inferred from what varies between calls, and the report states that assumption.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import type { RecordedScript } from '../../embedded/portable/record/usage-recorder.ts';

@@ -65,7 +65,7 @@ it("a diagnostic for an undeclared key shows the key, each server's error, and k
 lua/limit.lua:2:19  GET user:1:refill: the key is not in KEYS, and does not share a hash slot with a key that is
   cluster    some nodes  ERR Script attempted to access a non local key in a cluster node
   dragonfly  fails       script tried accessing undeclared key, key: user:1:refill (to allow it, start the script with --!df flags=allow-undeclared-keys)
-  fix: pass it in KEYS, and give all the script's keys the same hash tag, as in {user:1} and {user:1}:refill
+  fix: pass it in KEYS, and give all the script's keys the same hash tag, as in {user:1} and {user:1}:refill. This assumes that "user:1" identifies one user or queue. If all of them share it, as with a prefix or a time window, they would all be on one node.
 
 script           cluster     dragonfly
 lua/limit.lua    some nodes  fails
@@ -239,4 +239,11 @@ it('explains how to choose a hash tag if no name is safe', () => {
   });
   expect(text).toContain('the same hash tag. Put braces around the ID');
   expect(text).not.toContain('{');
+});
+
+it('says which segment it took for the ID, because the tests may vary another one', () => {
+  const callFor = (window: string) => ({ source: 'return 1', keys: [`ann:a:${window}`, `ann:b:${window}`] });
+  expect(report('text', 'cluster', { 'a.lua': callFor('minute'), 'b.lua': callFor('hour') })).toContain(
+    'This assumes that "minute" identifies one user or queue.',
+  );
 });
