@@ -81,11 +81,21 @@ it.each([
   ['a.ts', "const A = `return redis.call('${isDry ? 'DEL' : 'GET'}', 'a')`;"],
   ['a.py', `A = "return redis.call('DEL', '{}')".format(key)`],
   ['b.py', `A = "return redis.call('DEL', '%s')" % key`],
-])("doesn't bundle the guessed text in %s, or send it to a server", async (file, contents) => {
-  enterProject({ [file]: contents });
+  ['c.py', `import os\nA = "return redis.call('DEL', 'a')" if is_live else load()`],
+  ['d.py:2', `A = (\n  "return redis.call('DEL', 'a')"\n  if is_live else load()\n)`],
+])("doesn't bundle the guessed text in %s, or send it to a server", async (name, contents) => {
+  enterProject({ [name.split(':')[0]!]: contents });
   for (const command of [['bundle'], ['eval', '--url', `redis://127.0.0.1:${await freePort()}`]])
-    expect(await cli.run([...command, file])).toMatchObject({
+    expect(await cli.run([...command, name])).toMatchObject({
       code: 1,
       stderr: expect.stringMatching(/^(?!Warning).*only known at run time/),
     });
+});
+
+it.each([
+  ['a.py', `A = "${WANTED}"\nif is_live:\n  run(A)`],
+  ['a.ts', `const A = \`\n#!lua\n${WANTED}\`;\nredis.eval(A.trim(), 0);`],
+])('knows the exact text in %s', async (file, contents) => {
+  enterProject({ [file]: contents });
+  expect(await cli.run(['eval', file])).toMatchObject({ code: 0, stdout: 'wanted\n', stderr: '' });
 });

@@ -229,7 +229,8 @@ export class ConstantEvaluator {
   #evaluateConditional(tokens: readonly Token[], start: number, scope: Scope): EvaluationResult {
     const first = this.#evaluateConcatenation(tokens, start, scope);
     if (this.#isExact)
-      return first.value.kind === 'function' || endsExpression(tokens, first.nextIndex)
+      return first.value.kind === 'function' ||
+        endsExpression(tokens, first.nextIndex, scope.sourceModule.file.source)
         ? first
         : { ...first, value: UNKNOWN };
     if (/^(?:&&|\|\||\?\?)$/.test(textOf(tokens[first.nextIndex]) ?? '')) {

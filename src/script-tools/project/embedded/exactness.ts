@@ -17,9 +17,15 @@ const MUTATING_METHODS = /^(?:push|pop|shift|unshift|splice|sort|reverse|fill|co
  * Whether the token at this index ends an expression. If it doesn't, the evaluator stopped at an operator that it
  * doesn't understand.
  */
-export function endsExpression(tokens: readonly Token[], index: number): boolean {
+export function endsExpression(tokens: readonly Token[], index: number, source: string): boolean {
   const token = tokens[index];
   if (token === undefined) return true;
+  // In Python and Ruby, these words are operators unless they start a statement.
+  if (token.kind === 'word' && /^(?:if|unless|and)$/.test(token.text))
+    return (
+      source.slice(tokens[index - 1]?.end, token.start).includes('\n') &&
+      !/^[([]$/.test(textOf(tokens[findEnclosingBracket(tokens, index)]) ?? '')
+    );
   if (token.kind === 'word') return !/^(?:in|instanceof)$/.test(token.text);
   return /^[;,)\]}]$/.test(textOf(token) ?? '');
 }

@@ -11,7 +11,14 @@ import type { SourceModule, SourceModules } from './source-file.ts';
 import type { ConstantFragment, Fragment } from './text.ts';
 import type { StringToken, Token } from './token.ts';
 import { findEnclosingBracket } from './token-range.ts';
-import { concatenate, toConstantString, type Value, withLineBreak } from './value.ts';
+import {
+  concatenate,
+  isTrimmed,
+  markIfTrimmed,
+  toConstantString,
+  type Value,
+  withLineBreak,
+} from './value.ts';
 
 export interface ScriptCandidate {
   readonly sourceModule: SourceModule;
@@ -73,7 +80,7 @@ function withCallSites(text: ScriptCandidate): ScriptCandidate {
 
 /** Evaluates a script again without guessing. Whatever is not certain becomes an unknown piece. */
 export function evaluateExactly(
-  { sourceModule, position }: ScriptCandidate,
+  { sourceModule, position, fragments }: ScriptCandidate,
   sourceModules: SourceModules,
 ): readonly Fragment[] {
   const { file } = sourceModule;
@@ -83,7 +90,9 @@ export function evaluateExactly(
   const value =
     constants.evaluateWithAppends(sourceModule, findAssignedName(file.source, tokens, index), offset) ??
     constants.evaluateAt(sourceModule, position).value;
-  return value.kind === 'text' ? value.fragments : [{ kind: 'unknown', expression: '', file, offset }];
+  // The application may trim the string where it uses it, rather than at `position`.
+  const sent = fragments.slice(0, 1).some(isTrimmed) ? markIfTrimmed(value, 'trim') : value;
+  return sent.kind === 'text' ? sent.fragments : [{ kind: 'unknown', expression: '', file, offset }];
 }
 
 /**
@@ -151,7 +160,9 @@ function evaluateStringAt(
   const { tokens, index } = position;
   const before = tokens[index - 1];
   const isBeginning =
-    before === undefined || (before.kind !== 'string' && EXPRESSION_PREFIX_TOKENS.test(before.text));
+    before === undefined
+      ? textOf(tokens[1]) !== '='
+      : before.kind !== 'string' && EXPRESSION_PREFIX_TOKENS.test(before.text);
   if (!isBeginning && tokens[index]?.kind !== 'string') return undefined;
   const token = tokens[index];
   if (token?.kind === 'number' || (token?.kind === 'mark' && token.text !== '(' && token.text !== '['))
