@@ -35,20 +35,20 @@ console.log(`first request: ${await requestExport()}, second: ${await requestExp
 
 const worker = new Worker<{ ticket: string }, string>(
   'export',
-  async ({ data: { ticket } }) => {
-    const lock = await workerLocks.adopt(ticket, { renew: true }).catch((error: unknown) => {
-      if (!(error instanceof LockLost)) throw error;
-      // The ticket has expired, or an earlier attempt has used it. That attempt may have failed.
-      return workerLocks.acquire('export:42', { renew: true, waitMs: 60_000 });
-    });
-    try {
+  ({ data: { ticket } }) => {
+    let hasStarted = false;
+    const run = async () => {
+      hasStarted = true;
       if (await backend.exists(`exported:${ticket}`)) return 'skipped';
-      const result = 'exported'; // run the export here, with lock.signal
+      const result = 'exported'; // run the export here
       await backend.set(`exported:${ticket}`, 1, 'EX', 86_400);
       return result;
-    } finally {
-      await lock.release();
-    }
+    };
+    return workerLocks.adopt(ticket, run).catch((error: unknown) => {
+      if (hasStarted || !(error instanceof LockLost)) throw error;
+      // The ticket has expired, or an earlier attempt has used it. That attempt may have failed.
+      return workerLocks.using('export:42', { waitMs: 60_000 }, run);
+    });
   },
   { connection: backend },
 );
