@@ -83,6 +83,7 @@ export const LAZY_PARTS: LazyParts = {
       'script-tools/project/named-script.ts',
       'script-tools/project/check/check-project.ts',
     ],
+    'script-tools/typed-script/signature/signature.ts': ['script-tools/project/named-script.ts'],
   },
   'cli-eval-function': { 'cli/eval/remote-function.ts': ['cli/eval/eval.ts'] },
   // Every test file loads `tidelock/jest` or `tidelock/vitest`, but only the configuration needs these.

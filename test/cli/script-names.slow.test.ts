@@ -95,6 +95,7 @@ it.each([
 it.each([
   ['a.py', `A = "${WANTED}"\nif is_live:\n  run(A)`],
   ['a.ts', `const A = \`\n#!lua\n${WANTED}\`;\nredis.eval(A.trim(), 0);`],
+  ['plain-lua.js', WANTED],
 ])('knows the exact text in %s', async (file, contents) => {
   enterProject({ [file]: contents });
   expect(await cli.run(['eval', file])).toMatchObject({ code: 0, stdout: 'wanted\n', stderr: '' });
