@@ -106,16 +106,17 @@ describe('Jest', () => {
   });
 
   it.each([
-    ['none', '{}', 1],
-    ['one', `{}, ${base()}`, 0],
+    ['none', '', '{}', 1],
+    ['one', '', `{}, ${base()}`, 0],
+    ['only the wrapped part', 'projects: [{}]', '...wrapped.projects, {}', 1],
   ])(
     'warns if needed, when %s of the projects added afterwards has tidelock',
-    async (title, projects, warnings) => {
+    async (title, settings, projects, warnings) => {
       const root = writeProject(title, {
-        'jest.config.js': `${head} { ...${base()}, projects: [${projects}] };`,
+        'jest.config.js': `${head} ((wrapped) => ({ ...wrapped, projects: [${projects}] }))(${base(settings)});`,
       });
       const output = await jest(root, '--passWithNoTests');
-      expect(output.match(/applies to none of Jest's projects/g) ?? []).toHaveLength(warnings);
+      expect(output.match(/doesn't apply to 1 of Jest's projects/g) ?? []).toHaveLength(warnings);
     },
   );
 

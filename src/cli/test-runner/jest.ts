@@ -90,9 +90,11 @@ export function withTidelock<Config extends object>(
   };
   const extended = mapConfig(config, (root) => {
     if (luaCoverage) addLuaCoverage(process.env, root);
+    warnIfUnused(redirect, Boolean(root.projects?.length));
     return extend(root);
   });
-  warnIfUnused(redirect);
+  // A function that is spread into another configuration is never called.
+  warnIfUnused(redirect, false);
   // Jest runs `globalSetup` and `globalTeardown` in the process that loads its configuration.
   if (redirect) redirectRunner(process.env);
   return extended as Config;

@@ -1,5 +1,5 @@
 /**
- * Warns if the result of `withTidelock` applies to none of Jest's projects, as in `{ ...withTidelock(config), projects }`.
+ * Warns of Jest projects that `withTidelock` was meant to redirect but doesn't, as in `{ ...withTidelock(config), projects }`.
  * No hook of that configuration runs then, so this observes a method that Jest calls for each project.
  */
 import { realpathSync } from 'node:fs';
@@ -9,24 +9,37 @@ import { oncePerProcess } from '../../intercept/base/realm.ts';
 import { isRedirectedProject, type JestProject } from './jest-redirect.ts';
 
 const PROJECT_FILTER_PATTERN = /^--(select|ignore)-?projects/i;
-const WARNING =
-  "withTidelock() applies to none of Jest's projects, so their clients connect to real servers. " +
-  'Wrap the final configuration, with its projects. To keep the real servers, also pass { redirect: false }.';
 
-/** @param redirect the option of this call. After an explicit `false`, real servers are no surprise. */
-export function warnIfUnused(redirect: boolean): void {
+/**
+ * @param redirect the option of this call. After an explicit `false`, real servers are no surprise.
+ * @param hasProjects whether the configuration lists projects, and so is meant to cover the whole run. Otherwise, it may
+ *   be one project among others that use real servers on purpose.
+ */
+export function warnIfUnused(redirect: boolean, hasProjects: boolean): void {
   const state = oncePerProcess('unused Jest configuration', () => {
-    const state = { shouldWarn: !process.argv.some((arg) => PROJECT_FILTER_PATTERN.test(arg)) };
+    const state = { shouldWarn: true, coversRun: false };
+    const projects: JestProject[] = [];
     observeProjects(async (project) => {
-      if (isRedirectedProject(project)) state.shouldWarn = false;
+      projects.push(project);
       // Jest passes all projects synchronously.
       await undefined;
-      if (state.shouldWarn) process.emitWarning(WARNING);
+      if (state.shouldWarn) checkProjects(projects, state.coversRun);
       state.shouldWarn = false;
     });
     return state;
   });
   state.shouldWarn &&= redirect;
+  state.coversRun ||= hasProjects;
+}
+
+function checkProjects(projects: readonly JestProject[], coversRun: boolean): void {
+  const missed = projects.filter((project) => !isRedirectedProject(project)).length;
+  const isFiltered = process.argv.some((arg) => PROJECT_FILTER_PATTERN.test(arg));
+  if (coversRun ? missed > 0 : missed === projects.length && !isFiltered)
+    process.emitWarning(
+      `withTidelock() doesn't apply to ${missed} of Jest's projects, whose clients connect to real servers. ` +
+        'Wrap the final configuration, with its projects. To keep the real servers, wrap those projects with { redirect: false }.',
+    );
 }
 
 function observeProjects(listener: (project: JestProject) => Promise<void>): void {
