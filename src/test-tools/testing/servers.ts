@@ -80,6 +80,7 @@ export class Servers {
   /** Addresses at which an engine has a real TCP listener. */
   readonly #listeningAddresses = new Set<string>();
   readonly #realm: TestRealm;
+  readonly #initialEnvironment: NodeJS.ProcessEnv;
   #knownConfig: ServersConfig | undefined;
   #world: TestWorld | undefined;
   readonly #listenersByEngine = new Map<Engine, ReopenableListener[]>();
@@ -97,16 +98,23 @@ export class Servers {
   /** @internal */
   constructor(realm: TestRealm = currentRealm()) {
     this.#realm = realm;
+    this.#initialEnvironment = { ...realm.global.process.env };
     // Report an invalid environment variable now, instead of inside a client.
-    new ServersConfig({}, realm.global.process.env);
+    new ServersConfig({}, this.#initialEnvironment);
     this.router = this.#parentLink
       ? new WorkerRouter(this, realm, this.#parentLink)
       : new LocalRouter(this, realm);
   }
 
-  /** Reads the environment on first use, because the user's setup files run after ours and may set it. */
+  /**
+   * Reads the environment on first use, because the user's setup files run after ours and may set it. A variable still
+   * applies if a test has cleared `process.env` by then.
+   */
   get #config(): ServersConfig {
-    return (this.#knownConfig ??= new ServersConfig({}, this.#realm.global.process.env));
+    return (this.#knownConfig ??= new ServersConfig(
+      {},
+      { ...this.#initialEnvironment, ...this.#realm.global.process.env },
+    ));
   }
 
   /**

@@ -27,6 +27,11 @@ export type SinonClock = FakeTimers['timers'] & {
   hrtime?(): readonly [seconds: number, nanoseconds: number];
 };
 
+interface Jasmine {
+  clock(): object;
+  isSpy?(value: unknown): boolean;
+}
+
 /** Each fake refers to its clock, but a spy on top of it hides that. So look at several. */
 const FAKED_GLOBALS = ['setTimeout', 'clearTimeout', 'clearInterval', 'Date'] as const;
 
@@ -48,7 +53,9 @@ export function findFakeTimers(realm: TestRealm): FakeTimers | undefined {
   // Jest's legacy fake timers are mock functions. Unlike spies, they can be promisified.
   if (realm.jest !== undefined)
     return '_isMockFunction' in setTimeout && promisify.custom in setTimeout ? found : undefined;
-  // Those of node:test also replace the exports of node:timers.
+  const { jasmine } = realm.global as { readonly jasmine?: Jasmine };
+  if (jasmine?.isSpy?.(setTimeout) === false) return { ...found, controls: jasmine.clock() };
+  // The fake timers of node:test also replace the exports of node:timers.
   if (setTimeout !== nodeTimers.setTimeout) return undefined;
   const { mock } = createRequire(import.meta.url)('node:test');
   return mock?.timers && { ...found, controls: Object.getPrototypeOf(mock.timers) };

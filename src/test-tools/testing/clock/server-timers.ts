@@ -14,6 +14,8 @@ import type { FakeTimers } from './fake-timers.ts';
 
 /** How often to check whether the test has set the date, or has installed or removed fake timers. */
 const POLL_INTERVAL_MS = 100;
+/** The methods of fake timers that jump from timer to timer. */
+const JUMPING_METHODS = ['next', 'runAll', 'runToLast'].flatMap((name) => [name, `${name}Async`]);
 
 /** The test's side of the clock. */
 export interface TimerHost {
@@ -75,7 +77,7 @@ export class ServerTimers {
       Reflect.set(controls, BOUNDED_NEXT_KEY, controls.next);
     for (const name of ['tick', 'tickAsync', BOUNDED_NEXT_KEY])
       wrapMethod(controls, name, { before: () => this.#beginAdvance(), after: () => this.#endAdvance() });
-    for (const name of ['next', 'nextAsync']) wrapMethod(controls, name, { after: () => this.#catchUp() });
+    for (const name of JUMPING_METHODS) wrapMethod(controls, name, { after: () => this.#catchUp() });
     return fakes;
   }
 
@@ -93,7 +95,7 @@ export class ServerTimers {
     for (const timer of this.#pending) if (timer.isHousekeeping) this.#clearFake(timer);
   }
 
-  /** Runs the housekeeping that the test has skipped by jumping to one of its own timers. */
+  /** Runs the housekeeping that the test has skipped by setting the date, or by jumping to one of its own timers. */
   #catchUp(): void {
     for (const timer of [...this.#pending]) if (this.#isOverdueHousekeeping(timer)) this.#fire(timer);
   }

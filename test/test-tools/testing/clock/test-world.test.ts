@@ -48,6 +48,31 @@ describe('fake timers', () => {
     expect([Date.now(), await redis.dbsize(), vi.getTimerCount()]).toEqual([HOUR_MS + 500, 1, 0]);
   });
 
+  it.each([
+    'runAllTimers',
+    'runAllTimersAsync',
+    'runOnlyPendingTimers',
+    'runOnlyPendingTimersAsync',
+  ] as const)('%s deletes the keys that setSystemTime has expired', async (flush) => {
+    vi.useFakeTimers({ now: HOUR_MS });
+    const { engine, redis } = await start();
+    await redis.set('session', 'alice', 'PX', HOUR_MS);
+    vi.setSystemTime(3 * HOUR_MS);
+    await vi[flush]();
+    expect(engine.call('DBSIZE')).toBe(0);
+  });
+
+  it("a blocked command sets its timeout on Jasmine's clock", async () => {
+    const { redis, subscriber } = await start();
+    const scheduled = new Promise<() => void>((resolve) => vi.stubGlobal('setTimeout', resolve));
+    vi.stubGlobal('jasmine', { isSpy: () => false, clock: () => ({}) });
+    const popped = redis.blpop('jobs', 600);
+    await subscriber.ping();
+    vi.spyOn(Date, 'now').mockReturnValue(Date.now() + HOUR_MS);
+    (await scheduled)();
+    expect(await popped).toBeNull();
+  });
+
   it.each([Cluster, ReplicaSet])('a $name sets no fake timers', async (Group) => {
     vi.useFakeTimers();
     const group = await Group.start();
@@ -133,6 +158,14 @@ describe.each<[string, (atMs: number) => unknown]>([
       expect([await redis.blpop('jobs', 0.001), await redis.get('session')]).toEqual([null, 'alice']);
     },
   );
+});
+
+it('keeps a variable that the test removes before the first connection', () => {
+  vi.stubEnv('TIDELOCK_DATABASES', '32');
+  const servers = new Servers();
+  onTestFinished(() => servers.release());
+  vi.stubEnv('TIDELOCK_DATABASES', undefined);
+  expect(servers.at().core.config.databases).toBe(32);
 });
 
 it('rejects an unknown clock', () => {
