@@ -30,8 +30,9 @@ export const CALLED = {
   // Not exported: `withTidelock` gives Jest its path.
   'jest-transformer': 'src/jest-transformer.ts',
 };
-/** Not exported, and not for bundles: `withTidelock` gives Jest the paths of the first two. The setup loads the third. */
+/** Not exported, and not for bundles: `withTidelock` gives Jest the paths of the first three. The setup loads the last. */
 export const JEST_FILES = {
+  'jest-fetch': 'src/test-tools/testing/runner/jest-fetch.ts',
   'jest-runtime': 'src/test-tools/testing/runner/jest-runtime.ts',
   'jest-setup': 'src/test-tools/testing/jest-setup.ts',
   'jest-worker': 'src/test-tools/testing/jest-worker.ts',

@@ -96,6 +96,19 @@ describe('Jest', () => {
     expect([countConnections(), listNotices(output)]).toEqual([0, ['restored its entry in setupFiles']]);
   });
 
+  it('answers Upstash requests although a preset replaces `fetch`', async () => {
+    const root = writeProject('polyfill', {
+      'jest.config.js': `process.env.UPSTASH_REDIS_REST_URL = 'https://db.invalid'; ${head} ${base("preset: './preset.js'")};`,
+      'preset.js': "module.exports = { setupFiles: [__dirname + '/polyfill.js'] };",
+      'polyfill.js': "global.fetch = async () => new Response('from the polyfill');",
+      'a.check.js': `test('pings', async () => {
+        const response = await fetch('https://db.invalid', { method: 'POST', headers: { authorization: 'Bearer any' }, body: '["ping"]' });
+        expect(await response.text()).toContain('PONG');
+      }, 120_000);`,
+    });
+    expect(await jest(root)).toMatch(/Tests: +1 passed/);
+  });
+
   it.each([
     ['withTidelock', base(), 0, 1],
     ['redirect: false', `withTidelock(${base()}, { redirect: false })`, 2, 0],

@@ -32,7 +32,10 @@ export function wrapRuntime(userRuntime?: string) {
 
 function putSetupFilesFirst(setupFiles: string[]): void {
   const [sharing, register] = [resolveTidelockFile('jest-setup.cjs'), resolveTidelockFile('register.cjs')];
-  if (!setupFiles.includes(register)) announceOverride('restored its entry in setupFiles');
+  const index = setupFiles.indexOf(register);
+  if (index < 0) announceOverride('restored its entry in setupFiles');
+  else if (setupFiles.slice(0, index).some((file) => file !== sharing))
+    setupFiles[index] = resolveTidelockFile('jest-fetch.cjs');
   const files = prependFile(register, setupFiles);
   setupFiles.splice(0, setupFiles.length, ...(files.includes(sharing) ? prependFile(sharing, files) : files));
 }
