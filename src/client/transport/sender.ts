@@ -59,10 +59,12 @@ const transportsWithoutEval = new WeakSet<Transport>();
 export class ScriptCall implements Operands {
   readonly script: Script;
   readonly keys: readonly Operand[];
-  readonly args: readonly Operand[];
+  args: readonly Operand[];
   readonly wantsBuffers: boolean;
   /** Set by the transport if the client has resent the call after losing a reply. The first attempt may have run. */
   mayHaveRun = false;
+  /** Returns the arguments with which `run` retries the call, if they must differ from those of the first attempt. */
+  createRetryArgs?: () => readonly Operand[];
   #transport: Transport | undefined;
   #connection: Connection | undefined;
   #hasSentSource = false;
@@ -82,6 +84,7 @@ export class ScriptCall implements Operands {
       if (!this.#prepareRetry(error)) throw error;
       if (this.#retryCommand === 'EVALSHA') transportsWithoutEval.add(transport);
       else transportsWithoutEval.delete(transport);
+      this.args = this.createRetryArgs?.() ?? this.args;
       return this.run(transport);
     });
   }

@@ -185,3 +185,23 @@ it("a restart check fails if INFO gets another command's reply", async () => {
 it("another command's reply isn't taken for the names of keys", async () => {
   await expect(fetchServerKeys({ send: async () => ['0', ['b']] }, ['a'])).rejects.toThrow(MISMATCH);
 });
+
+it("a fenced script that is resent after another command's NOSCRIPT doesn't take its first reply for the second", async () => {
+  const { engine } = serviceFixture().node;
+  const source = "return redis.call('INCR', KEYS[1])";
+  const replies: unknown[] = [];
+  const send = async (command: string, args: readonly unknown[]) => {
+    replies.push(engine.call(command, ...args.map(String)));
+    const reply = replies.shift();
+    if (reply instanceof Error) throw reply;
+    return reply;
+  };
+  const fence = redisFence({
+    eval: (...args: unknown[]) => send('EVAL', args),
+    evalsha: (...args: unknown[]) => send('EVALSHA', args),
+  });
+  await fence.enter(fenced(1));
+  expect(await fence.eval(fenced(1), source, ['writes'])).toBe(1);
+  replies.push(new Error('NOSCRIPT No matching script.'));
+  await expect(fence.eval(fenced(1), source, ['writes'])).rejects.toThrow(OutcomeUnknown);
+});

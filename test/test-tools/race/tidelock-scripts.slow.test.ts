@@ -89,3 +89,13 @@ it('a report shows the calls of locks and fences without their tags', async () =
   expect(report).toMatch(/acquire job.*\[entered\].*written/s);
   expect(report).not.toMatch(/tidelock-tag|\b\d{15}\b/);
 });
+
+it("a fence doesn't change its caller's random numbers, on which a replay code can depend", async () => {
+  const drawAfter = async (work: (redis: Redis) => Promise<unknown>) => {
+    const draws: number[] = [];
+    const draw = (redis: Redis) => work(redis).then(() => void draws.push(Math.random()));
+    await explore({ clients: [draw, (redis: Redis) => redis.set('stock', 9)], finally: () => true });
+    return draws[0];
+  };
+  expect(await drawAfter(takeAs(1))).toBe(await drawAfter((redis) => redis.get('stock')));
+});

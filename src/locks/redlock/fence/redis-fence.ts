@@ -32,6 +32,7 @@ import {
 import { BUFFERS_UNSUPPORTED } from '../../../client/transport/raw.ts';
 import { ScriptCall } from '../../../client/transport/sender.ts';
 import { checkPrefix } from '../option.ts';
+import { isExploring } from '../scheduling/async-context.ts';
 import { assertFenced, type Fenced, OutcomeUnknown, StaleToken } from './fence.ts';
 import { withGuard } from './guard.ts';
 import { callTypedScript, parseSourceCall, type TypedScript } from './user-script.ts';
@@ -240,26 +241,31 @@ export class RedisFence {
 
   #createGuardedCall(fenced: Fenced, own: UserCall): ScriptCall {
     const { keys, args } = addGuardOperands(own, this.#tokenKeysOf(fenced), fenced.token, this.#createTag());
-    return new ScriptCall(this.#guardedScriptOf(own.source), keys, args, own.wantsBuffers);
+    const call = new ScriptCall(this.#guardedScriptOf(own.source), keys, args, own.wantsBuffers);
+    // If a NOSCRIPT was another command's, the script runs twice. Its first reply must not pass for that of the retry.
+    call.createRetryArgs = () => [...args.slice(0, -1), this.#createTag()];
+    return call;
   }
 
+  /** The race explorer doesn't mix up replies. There, a random tag would shift the caller's seeded numbers, and break replay codes. */
   #createTag(): string {
-    return FENCE_TAG_PREFIX + this.#world.randomName(TAG_BYTES);
+    return FENCE_TAG_PREFIX + (isExploring() ? '0' : this.#world.randomName(TAG_BYTES));
   }
 
   /** Returns the reply of the user's script, or throws the fence's verdict. Either must come with the call's tag. */
   async #sendAndUnwrap(fenced: Fenced, call: ScriptCall, own: UserCall): Promise<unknown> {
-    const tag = call.args.at(-1);
+    const isOwnTag = (tag: unknown) => textOf(tag) === call.args.at(-1);
     try {
       const reply = await this.#send(call, own.signal);
-      if (Array.isArray(reply) && textOf(reply[0]) === tag) return reply[1]?.[0] ?? null;
+      if (Array.isArray(reply) && isOwnTag(reply[0])) return reply[1]?.[0] ?? null;
     } catch (error) {
       const message = isError(error) ? error.message : '';
       if (COMPILE_ERROR_PATTERN.test(message)) await this.#compile(own, call.keys);
       const [, position, highest, refusedTag] = STALE_TOKEN_PATTERN.exec(message) ?? [];
       if (position === undefined) throw error;
       const evidence = describeRefusal(fenced, Number(position), Number(highest));
-      if (refusedTag === tag) throw call.mayHaveRun ? new OutcomeUnknown(evidence) : new StaleToken(evidence);
+      if (isOwnTag(refusedTag))
+        throw call.mayHaveRun ? new OutcomeUnknown(evidence) : new StaleToken(evidence);
     }
     const { resources, token } = fenced;
     throw new OutcomeUnknown({
