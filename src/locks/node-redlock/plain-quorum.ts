@@ -208,7 +208,9 @@ export class PlainQuorum {
   /** When a quorum last failed to reply in time, on the monotonic clock. */
   get stalledAtMs(): number {
     const { batchers, quorum } = this.locks.context;
-    return batchers.map(({ health }) => health.timedOutAtMs ?? Number.NEGATIVE_INFINITY).sort((a, b) => b - a)[quorum.mayBeSilent]!;
+    return batchers
+      .map(({ health }) => health.timedOutAtMs ?? Number.NEGATIVE_INFINITY)
+      .sort((a, b) => b - a)[quorum.mayBeSilent]!;
   }
 
   /** Whether a cluster would reject a script with all these keys. */

@@ -28,7 +28,9 @@ export function afterError(state: Responsiveness, cause: Error, nowMs: number): 
 }
 
 export function afterReply(state: Responsiveness, isInTime: boolean): Responsiveness {
-  return isInTime || state.kind === 'responsive' ? RESPONSIVE : { kind: 'recovering', sinceMs: state.sinceMs };
+  return isInTime || state.kind === 'responsive'
+    ? RESPONSIVE
+    : { kind: 'recovering', sinceMs: state.sinceMs };
 }
 
 function unresponsiveSinceMs(state: Responsiveness, nowMs: number): number {

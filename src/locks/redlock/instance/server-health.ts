@@ -66,7 +66,9 @@ export class ServerHealth implements TimedOperation {
   wasUnresponsiveAt(requestedAtMs: number): boolean {
     const state = this.#state;
     if (this.#isDisconnected) return true;
-    return state.kind !== 'responsive' && state.sinceMs <= requestedAtMs && !this.isBusyAheadOf(requestedAtMs);
+    return (
+      state.kind !== 'responsive' && state.sinceMs <= requestedAtMs && !this.isBusyAheadOf(requestedAtMs)
+    );
   }
 
   /** Whether the server is expected to grant a free lock before the spares are asked. */
@@ -94,7 +96,8 @@ export class ServerHealth implements TimedOperation {
     const nowMs = world.monotonicMs();
     const cause = this.#instance.connectionError?.();
     if (cause !== undefined) return { kind: 'down', cause };
-    if (state.kind === 'failing' && nowMs - state.failedAtMs <= maxAgeMs) return { kind: 'down', cause: state.cause };
+    if (state.kind === 'failing' && nowMs - state.failedAtMs <= maxAgeMs)
+      return { kind: 'down', cause: state.cause };
     // On a slow network, every reply misses the timeout.
     if (state.kind === 'silent' && this.#silentMs >= Math.min(this.#progress.lagMs, MAX_SILENCE_MS))
       return { kind: 'timed-out', afterMs: Math.round(timeoutMs + this.#silentMs) };
@@ -144,7 +147,8 @@ export class ServerHealth implements TimedOperation {
     const isTimed = call === this.#timedCall;
     this.#progress.onReply(call, error !== undefined, nowMs);
     if (this.#state.kind === 'silent') this.#lastSilentAtMs = nowMs;
-    this.#state = error === undefined ? afterReply(this.#state, isTimed) : afterError(this.#state, error, nowMs);
+    this.#state =
+      error === undefined ? afterReply(this.#state, isTimed) : afterError(this.#state, error, nowMs);
     if (isTimed) this.#stopTiming();
   }
 
