@@ -208,7 +208,7 @@ export function refusalOf(setup: Setup): RegExp | undefined {
 export function pauseMsOf(setup: Setup): number {
   const [, pause = 'none'] = PAUSES.find(([pattern]) => matches(setup, pattern)) ?? [];
   const graceMs = 1.02 * (optionOf(setup).options?.maxTtlMs ?? 10_000);
-  return { none: 0, grace: graceMs, failover: graceMs + 15_000 }[pause];
+  return { none: 0, grace: graceMs, failover: graceMs + 1.01 * 15_000 }[pause];
 }
 
 export function titleOf({ api, deployment, option, event }: Setup): string {
