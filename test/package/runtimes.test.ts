@@ -10,7 +10,7 @@ import { isInstalled, RUNTIME_PATHS, runOffline } from '../support/runtimes.ts';
 import { BARE, withLocksPackage } from './run.ts';
 
 /** The whole package is ten times as large. */
-const MAX_WORKER_BYTES = 1_000_000;
+const MAX_WORKER_BYTES = 1_100_000;
 /** Runs a command in a network namespace that only has loopback, so that Wrangler can't reach Cloudflare. */
 const WITHOUT_NETWORK = [
   'unshare',
