@@ -28,6 +28,16 @@ function ioredis(cleanups: Cleanups, port: number, options: object = {}): Redis 
   return client;
 }
 
+/** Sends the writes of one tick together. If the server resets the connection between two of them, Node drops its reply. */
+function coalesceWrites(stream: Redis['stream']): void {
+  const write = stream.write.bind(stream);
+  stream.write = (data: string | Uint8Array) => {
+    stream.cork();
+    process.nextTick(() => stream.uncork());
+    return write(data);
+  };
+}
+
 /** Enough keys that loading takes a while with `key-load-delay`, but few enough for a quick test. */
 const KEYS_TO_LOAD = '1500';
 const DELAY_OF_A_KEY_US = '1000';
@@ -64,7 +74,8 @@ const FAULTY_SERVERS: readonly (readonly [string, (cleanups: Cleanups) => Promis
       'requires a password, and gets no HELLO',
       async (cleanups) => {
         const { port } = await serverFor(cleanups, ['--requirepass', 'secret']);
-        return { client: ioredis(cleanups, port, { enableReadyCheck: false, protocol: 2 }) };
+        const client = ioredis(cleanups, port, { enableReadyCheck: false, protocol: 2 });
+        return { client: client.on('connect', () => coalesceWrites(client.stream)) };
       },
       // Instead of NOAUTH: Redis doesn't even read this many arguments from an unauthenticated client.
       /unauthenticated multibulk length/,
