@@ -4,6 +4,7 @@ import { Cluster, Redis } from 'ioredis';
 import { pack } from 'msgpackr';
 import { createClient, createCluster } from 'redis';
 import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
+import guard from '../../../../lua/fence/guard.lua';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import type { EvalClient } from '../../../../src/client/ioredis/adapter.ts';
 import { toInstance } from '../../../../src/client/lock/to-instance.ts';
@@ -58,6 +59,7 @@ const SOURCES = [
   'return {1, nil, 2}',
   'return {map = {a = 1}}',
   'return {double = 1.5}',
+  "return {verbatim_string = {format = 'txt', string = 'a'}}",
   'redis.setresp(3) return false',
   "return redis.call('PING')",
   "return redis.pcall('INCRBY', KEYS[1], 'x')",
@@ -101,6 +103,13 @@ describe('on an engine', () => {
       'error' in Object(compiled) ? compiled : stale,
     );
     expect(engine.call('EXISTS', 'k')).toBe(0);
+  });
+
+  it('throws StaleToken if the script checks a second token with guard.lua', async () => {
+    const fence = await enter(openEngine());
+    const run = (token: number) => fence.eval(LOCK, `${guard} return 'ran'`, ['fence:{b}'], [1, token]);
+    expect(await run(7)).toBe('ran');
+    await expect(run(6)).rejects.toMatchObject({ name: 'StaleToken', highest: 7 });
   });
 
   const corpus = readThirdPartyPackages().flatMap(({ scripts }) => scripts);

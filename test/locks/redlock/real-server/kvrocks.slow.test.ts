@@ -1,7 +1,7 @@
 /** Locks on a real Kvrocks, which has no run ID, and whose SET NX overwrites a key of another type. */
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Redlock } from '../../../../src/redlock.ts';
+import { Redlock, redisFence } from '../../../../src/redlock.ts';
 import { findOnPath } from '../../../support/installed.ts';
 import { RedisProcess } from '../../../support/redis/redis-process.ts';
 
@@ -40,6 +40,15 @@ describe.skipIf(KVROCKS === undefined)('on Kvrocks (needs kvrocks)', () => {
     expect(writer.token).toBeGreaterThan(reader.token);
     expect(await one.tryAcquire('book', { shared: true })).toBeUndefined();
     await writer.release();
+  });
+
+  it('a fenced script can return a verbatim string', async () => {
+    const fence = redisFence(clients[0]!);
+    const reply = await one.using('note', async (lock) => {
+      await fence.enter(lock);
+      return fence.eval(lock, "return {verbatim_string = {format = 'txt', string = 'a'}}", []);
+    });
+    expect(reply).toBe('a');
   });
 
   it('a transferred lock can only be adopted once, and runOnce runs a job once', async () => {
