@@ -2,6 +2,7 @@
  * Adapts any supported client to `Instance`. Clients are recognised by their methods, so that no client library has to
  * be imported.
  */
+import { warn } from '../../base/input/warning.ts';
 import type { EngineConnection } from '../../embedded/engine/direct-connection.ts';
 import { bunInstance } from '../bun.ts';
 import { type ConnectionWatch, connectionWatchOf } from '../connection-watch.ts';
@@ -106,7 +107,7 @@ function isMock(client: object): boolean {
 function createFailingEvaluate(): Instance['evaluate'] {
   let hasWarned = false;
   return () => {
-    if (!hasWarned) process.emitWarning(MOCK_ADVICE, { type: 'TidelockWarning', code: 'TIDELOCK_MOCK' });
+    if (!hasWarned) warn('TIDELOCK_MOCK', MOCK_ADVICE);
     hasWarned = true;
     throw new Error(MOCK_ADVICE);
   };

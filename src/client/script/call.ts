@@ -3,6 +3,7 @@
  * Bun, Valkey GLIDE, Upstash, or an embedded Engine.
  */
 
+import { warn as emitWarning } from '../../base/input/warning.ts';
 import { type EmbeddedEngine, engineTransport } from '../engine.ts';
 import type { EvalClient } from '../ioredis/adapter.ts';
 import { ioredisTransport } from '../ioredis/transport.ts';
@@ -106,10 +107,10 @@ function warnOfReplyTypes(client: ScriptClient, option: string): void {
   const identity = isNodeRedis(client) ? unwrapView(client) : identityOf(client);
   if (warnedClients.has(identity)) return;
   warnedClients.add(identity);
-  process.emitWarning(
+  emitWarning(
+    'TIDELOCK_REPLY_TYPES',
     `Replies of typed scripts may not match their declared types, because the Redis client's ${option} option changes how ` +
       'numbers or strings are decoded. Pass a client without that option, or convert the replies yourself.',
-    { type: 'TidelockWarning', code: 'TIDELOCK_REPLY_TYPES' },
   );
 }
 

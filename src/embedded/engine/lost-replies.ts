@@ -1,6 +1,8 @@
 /** LostReplies: the replies that a test wants to lose, and the rules by which a request matches one of them. */
+
 import { type ByteString, fromText } from '../../base/bytes.ts';
 import { checkBoolean } from '../../base/input/option-value.ts';
+import { warn } from '../../base/input/warning.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { Session } from '../core/client/session.ts';
@@ -46,9 +48,9 @@ export class LostReplies implements ReplyLoss {
   /** Forgets the replies that are still to be lost. It warns about each, because its test has passed without the fault. */
   disarm(): void {
     for (const options of this.#armed)
-      process.emitWarning(
+      warn(
+        'TIDELOCK_MISSED_FAULT',
         `loseReply(${JSON.stringify(options)}) matched no command, so no reply was lost. Check the name and the key. For a command inside a script, pass 'EVAL'.`,
-        { type: 'TidelockWarning', code: 'TIDELOCK_MISSED_FAULT' },
       );
     this.#armed.clear();
   }

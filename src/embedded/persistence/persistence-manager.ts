@@ -8,6 +8,7 @@
 
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { warn as emitWarning } from '../../base/input/warning.ts';
 import type { ErrorReply } from '../../base/reply.ts';
 import { type Command, FLAGS } from '../core/command/command.ts';
 import type { Core } from '../core/core.ts';
@@ -312,7 +313,7 @@ export class PersistenceManager implements Persistence {
     const warn = (message: string): void => {
       log(message, 'warning');
       if (this.#options.log === undefined && !this.#core.log.hasListener('warning'))
-        process.emitWarning(message, { type: 'TidelockWarning', code: 'TIDELOCK_FILE_KEPT' });
+        emitWarning('TIDELOCK_FILE_KEPT', message);
     };
     const startWriter = (options: DatasetWriterOptions): DatasetWriter => this.#startWriter(options);
     const formatRestoreCommand = (backup: string): string =>

@@ -1,10 +1,11 @@
 /** Checks the restarts and failovers of a `Cluster` or `ReplicaSet`. Mistakes that tidelock 0.8 accepted only cause a warning. */
+import { warn } from '../../base/input/warning.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import type { Engine } from '../engine/engine.ts';
 import { type EngineFailoverOptions, readFailoverOptions } from '../engine/fault-option.ts';
 
 export function warnOfFaultCall(message: string): void {
-  process.emitWarning(message, { type: 'TidelockWarning', code: 'TIDELOCK_MISSED_FAULT' });
+  warn('TIDELOCK_MISSED_FAULT', message);
 }
 
 /** Returns the known options, and warns if there are others. */

@@ -1,4 +1,5 @@
 /** Loads an RDB file or buffer into an engine. */
+import { warn } from '../../../base/input/warning.ts';
 import type { Core } from '../../core/core.ts';
 import { DatasetLoader, type LoadReport } from './dataset-loader.ts';
 import { describeDroppedData } from './dropped-data.ts';
@@ -37,6 +38,5 @@ export async function loadInto(
 export function deliverReport(core: Core, report: LoadReport, { onLoaded }: LoadOptions): void {
   if (onLoaded !== undefined) onLoaded(report);
   else if (!core.log.hasListener('warning'))
-    for (const loss of describeDroppedData({ dropped: report.dropped }))
-      process.emitWarning(loss, { type: 'TidelockWarning', code: 'TIDELOCK_DATA_DROPPED' });
+    for (const loss of describeDroppedData({ dropped: report.dropped })) warn('TIDELOCK_DATA_DROPPED', loss);
 }

@@ -7,6 +7,7 @@ import { createReadStream, lstatSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { bytes, toText } from '../../../base/bytes.ts';
 import { isUrl } from '../../../base/input/credentials.ts';
+import { warn as emitWarning } from '../../../base/input/warning.ts';
 import type { Core } from '../../core/core.ts';
 import { AofDirectory } from '../aof/aof-directory.ts';
 import { type AofPart, formatManifest, type Manifest } from '../aof/manifest.ts';
@@ -48,10 +49,7 @@ export async function restoreBackup(
     throw new Error(
       `cannot read ${isUrl(backupPath) ? 'a URL as a backup' : backupPath}: no such file or directory`,
     );
-  const warn =
-    options.onLog ??
-    ((message: string) =>
-      process.emitWarning(message, { type: 'TidelockWarning', code: 'TIDELOCK_RESTORE' }));
+  const warn = options.onLog ?? ((message: string) => emitWarning('TIDELOCK_RESTORE', message));
   const snapshotName = toText(bytes(core.config.dbfilename));
   const layoutIn = (directory: string): Layout => ({
     snapshotPath: join(directory, snapshotName),
