@@ -87,14 +87,14 @@ async function attempt(caller: Caller, kind: LockKind, lost?: RoundRunner): Prom
 
 /** Runs one round, and resolves when it is won or lost. */
 async function runRound(caller: Caller, kind: LockKind): Promise<RoundRunner> {
-  const { context, services, cancellation, resources } = caller;
+  const { context, cancellation, resources } = caller;
   const { minValidityMs, label, awaitsSlowReplies } = caller.options;
   cancellation.throwIfCancelled();
   const maxReplyWaitMs = replyTimeoutMs(
     context.settings,
     awaitsSlowReplies ? undefined : caller.remainingWaitMs(),
   );
-  const value = services.values.next(label);
+  const value = context.values.next(label);
   const runner = kind.createRound(value, { minValidityMs, cancellation, maxReplyWaitMs });
   const describe = () => ({ outcome: runner.round.phase, attempt: caller.attempts + 1, token: runner.token });
   const decided = context.reporter.span({ operation: 'round', resources, describe }, () => runner.run());

@@ -17,6 +17,7 @@ import { parseTicket } from './hold/ticket.ts';
 import { Lock } from './lock.ts';
 import { isPlainMutex, LockKinds, type LockRequest, parseRequest } from './lock-request.ts';
 import { type LockOptions, type RedlockOptions, replyTimeoutMs } from './option.ts';
+import { RunningWork } from './running-work.ts';
 import { type CloseOptions, Shutdown } from './shutdown.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
 import { type LockCallback, runWhileHeld, startRenewal, withLockScope } from './using.ts';
@@ -50,6 +51,7 @@ interface AcquisitionResult {
 
 export class QuorumLocks {
   readonly context: QuorumContext;
+  readonly work = new RunningWork();
   readonly shutdown: Shutdown;
   readonly #services: SharedServices;
   readonly #lockKinds = new LockKinds();
@@ -77,13 +79,11 @@ export class QuorumLocks {
       isInUse: () => this.#isInUse(),
       onReachable: () => this.#services.outage.wakeAll(),
     });
-    const { values } = context;
     this.context = context;
     for (const instance of instances) instance.onClosed?.(this.#onClientClosed);
     this.#services = {
       context,
-      values,
-      clientId: values.clientId,
+      clientId: context.values.clientId,
       recovery: new Recovery(context),
       releaseFeed: new ReleaseFeed(context),
       localQueue: new LocalQueue(),
@@ -93,7 +93,7 @@ export class QuorumLocks {
       olderClientSeenAtMs: Number.NEGATIVE_INFINITY,
       graceEndsAtMs: Number.NEGATIVE_INFINITY,
     };
-    this.shutdown = new Shutdown(this.#services);
+    this.shutdown = new Shutdown(this.#services, this.work);
     this.#heldLockOwner = {
       watcher: new LockWatcher(context),
       onEnd: (held, reason) => this.#onLockEnded(held, reason),
@@ -117,12 +117,12 @@ export class QuorumLocks {
   }
 
   get counters(): LockCounters {
-    return this.context.reporter.counters(this.shutdown.heldLocks.size);
+    return this.context.reporter.counters(this.work.lockCount);
   }
 
   /** Returns the lock with this value, if this object holds it. */
   findHeld(value: string): HeldLock | undefined {
-    return this.shutdown.heldLocks.toArray().find((held) => held.value === value);
+    return this.work.listLocks().find((held) => held.value === value);
   }
 
   /** @throws LockUnavailable if the lock isn't acquired in time */
@@ -213,14 +213,14 @@ export class QuorumLocks {
       cancellation.throwIfCancelled();
       this.#start(delayed, resolve);
     };
-    this.shutdown.onAcquisitionStarted();
+    this.work.addAcquisition();
     throttle
       .whenEntered(cancellation, isLimited ? waitMs : undefined)
       .then(start)
       .catch((error: unknown) => resolve(Promise.reject(error)))
       .then(() => {
         throttle.leave();
-        this.shutdown.onAcquisitionFinished();
+        this.work.removeAcquisition();
       });
   }
 
@@ -235,7 +235,7 @@ export class QuorumLocks {
       return;
     }
     const round = this.#createFirstRound(request);
-    this.shutdown.onAcquisitionStarted();
+    this.work.addAcquisition();
     round.start(() => {
       if (round.isWon) {
         round.reportRound(request.resources, 1);
@@ -247,12 +247,12 @@ export class QuorumLocks {
             channels,
           ),
         );
-        this.shutdown.onAcquisitionFinished();
+        this.work.removeAcquisition();
       } else {
         // The round failed. Continue in a microtask, so that the requests that undo its partial grants are sent first.
         const begun = { turn, lost: round };
         resolve(Promise.resolve().then(() => this.#runAcquisition(request, begun)));
-        void Promise.resolve().then(() => this.shutdown.onAcquisitionFinished());
+        void Promise.resolve().then(() => this.work.removeAcquisition());
       }
     });
   }
@@ -280,7 +280,7 @@ export class QuorumLocks {
     const { ttlMs, minValidityMs, signal, label, waitMs, awaitsSlowReplies } = options;
     const { tokenHints, cancellations, instanceSelector, settings } = this.context;
     const leftMs = calledAtMs === undefined ? waitMs : calledAtMs + waitMs - settings.world.monotonicMs();
-    const claim = { resources: keys, value: this.#services.values.next(label) };
+    const claim = { resources: keys, value: this.context.values.next(label) };
     return new RoundRunner(this.context, {
       request: acquireRequest(claim, ttlMs, tokenHints.next()),
       minValidityMs,
@@ -305,7 +305,7 @@ export class QuorumLocks {
       request.calledAtMs ?? fastPath?.lost.lease.since.monotonicMs,
     );
     const run = async () => {
-      this.shutdown.onAcquisitionStarted();
+      this.work.addAcquisition();
       try {
         const kind = this.#lockKinds.create(caller, request, fastPath?.turn);
         const winningRound = await acquire(caller, kind, fastPath?.lost);
@@ -313,7 +313,7 @@ export class QuorumLocks {
         const acquired = { winningRound, turn: kind.turn, attempts, waitedMs, wasUncontended: false };
         return this.#createHeldLock(request, acquired, kind.channels);
       } finally {
-        this.shutdown.onAcquisitionFinished();
+        this.work.removeAcquisition();
       }
     };
     const { reporter } = this.context;
@@ -358,7 +358,7 @@ export class QuorumLocks {
       asyncContext,
       owner: this.#heldLockOwner,
     });
-    held.ownerLink = this.shutdown.heldLocks.add(held);
+    this.work.addLock(held);
     reporter.grants.report(() => {
       const { value, token, remainingMs } = held;
       return { kind: 'grant', resources, value, token, attempts, waitedMs, validityMs: remainingMs };
@@ -396,7 +396,7 @@ export class QuorumLocks {
         isShared: options.shared ?? false,
       });
     }
-    const link = this.shutdown.runningCallbacks.add({ held, hasCalledClose: false });
+    const link = this.work.addCallback(held);
     const stop = (options.renew ?? renew) && !lock.isNested ? undefined : startRenewal(held, world);
     try {
       return await runWhileHeld(lock, world, callback);
@@ -405,8 +405,7 @@ export class QuorumLocks {
       try {
         await lock.release();
       } finally {
-        this.shutdown.runningCallbacks.remove(link);
-        this.shutdown.onProgress();
+        this.work.removeCallback(link);
       }
     }
   }
@@ -414,6 +413,7 @@ export class QuorumLocks {
   #onLockEnded(held: HeldLock, reason: LossReason): void {
     const { turn } = held.params;
     this.shutdown.onLockEnded(held);
+    this.work.removeLock(held);
     // The instances that were too slow to be part of the quorum have replied by now, and may need recovery.
     this.#startInstanceRecovery(held.winningRound);
     // If waiters in other processes must go first, `onReleasePublished` ends the turn instead.
@@ -422,7 +422,7 @@ export class QuorumLocks {
 
   #onReconnect(instance: number): void {
     this.#reconnectedAtMs = this.context.settings.world.monotonicMs();
-    const locks = this.shutdown.heldLocks.toArray().map(({ maintainer }) => maintainer);
+    const locks = this.work.listLocks().map(({ maintainer }) => maintainer);
     this.#heldLockOwner.watcher.onReconnect(instance, locks);
     this.#services.outage.wakeAll();
     this.#services.recovery.onReconnect(instance);
@@ -430,7 +430,7 @@ export class QuorumLocks {
 
   #isInUse(): boolean {
     const { cancellations, sharedTimer } = this.context;
-    return this.shutdown.heldLocks.size > 0 || cancellations.hasWaitingCalls || sharedTimer.hasOperations;
+    return this.work.lockCount > 0 || cancellations.hasWaitingCalls || sharedTimer.hasOperations;
   }
 
   /** Releases a lock that an instance has handed over to a caller that is no longer waiting. */

@@ -1,5 +1,5 @@
 /**
- * Closes a Redlock, and keeps track of the work that it has to wait for. The steps are:
+ * Closes a Redlock. The steps are:
  *
  * 1. Only with `drainMs`: refuse new calls from outside, leave the elections, and let everything else finish.
  * 2. Reject the waiting calls, abort the signals, and give the work `timeoutMs` to stop. Renewals continue.
@@ -7,13 +7,12 @@
  * 4. Send what is left, and stop the timers and subscriptions.
  */
 import { warn } from '../../base/input/warning.ts';
-import { LinkedList } from '../../base/structs/linked-list.ts';
 import { LockUnavailable } from './error.ts';
 import type { HeldLock } from './hold/held-lock.ts';
 import { lockScopes } from './hold/scope.ts';
 import { instanceTimeoutOf } from './option.ts';
+import type { RunningWork } from './running-work.ts';
 import { isSimulation } from './scheduling/async-context.ts';
-import { Latch } from './scheduling/latch.ts';
 import { sleep, wakerOf } from './scheduling/sleep.ts';
 import type { SharedServices } from './wait/caller.ts';
 
@@ -39,33 +38,23 @@ export interface CloseOptions {
   readonly waitForLocks?: boolean;
 }
 
-/** A call of `using` that has its lock, and hasn't released it yet. */
-export interface RunningCallback {
-  readonly held: HeldLock;
-  /** Whether the callback has called `close`, and so may be waiting for the others. */
-  hasCalledClose: boolean;
-}
-
 const DEFAULT_TIMEOUT_MS = 10_000;
 const MAX_NAMES_IN_WARNING = 5;
 
 export class Shutdown {
-  readonly heldLocks = new LinkedList<HeldLock>();
-  readonly runningCallbacks = new LinkedList<RunningCallback>();
   /** The functions that leave each election. */
   readonly elections = new Set<() => void>();
   readonly #services: SharedServices;
-  /** How many calls are waiting for a lock. */
-  #acquisitionCount = 0;
+  readonly #work: RunningWork;
   /** The options of the first call of `close`. */
   #options: CloseOptions | undefined;
   #closed: Promise<void> | undefined;
   /** The locks that have ended since `close` was called. Their releases may still be on their way to the servers. */
   readonly #endedLocks: HeldLock[] = [];
-  readonly #conditions: { readonly isMet: () => boolean; readonly latch: Latch }[] = [];
 
-  constructor(services: SharedServices) {
+  constructor(services: SharedServices, work: RunningWork) {
     this.#services = services;
+    this.#work = work;
   }
 
   /** Whether `close` has been called with `drainMs`. */
@@ -90,24 +79,8 @@ export class Shutdown {
     });
   }
 
-  onAcquisitionStarted(): void {
-    this.#acquisitionCount++;
-  }
-
-  onAcquisitionFinished(): void {
-    this.#acquisitionCount--;
-    this.onProgress();
-  }
-
   onLockEnded(held: HeldLock): void {
-    if (held.ownerLink !== undefined) this.heldLocks.remove(held.ownerLink);
     if (this.#options !== undefined) this.#endedLocks.push(held);
-    this.onProgress();
-  }
-
-  /** Call it after removing a callback from `runningCallbacks`. */
-  onProgress(): void {
-    for (const { isMet, latch } of this.#conditions) if (isMet()) latch.open();
   }
 
   async close(options: CloseOptions): Promise<void> {
@@ -118,33 +91,30 @@ export class Shutdown {
       this.#closed = new Promise((resolve) => (start = resolve));
       start(this.#run(options));
     }
-    const enclosing = lockScopes.enclosingLocks();
-    const own = this.runningCallbacks.toArray().filter(({ held }) => enclosing.includes(held));
-    if (own.length === 0) return this.#closed;
+    if (!this.#work.markAsClosing(lockScopes.enclosingLocks())) return this.#closed;
     // The shutdown waits for the caller's own callbacks, so only wait for the rest.
-    for (const call of own) call.hasCalledClose = true;
-    await Promise.race([this.#closed, this.#until(() => this.#isOnlyClosingLeft())]);
+    await Promise.race([this.#closed, this.#work.until(() => this.#isOnlyClosingLeft())]);
   }
 
   async #run({ drainMs, timeoutMs = DEFAULT_TIMEOUT_MS }: CloseOptions): Promise<void> {
     const { context, recovery } = this.#services;
     if (drainMs !== undefined) {
       for (const leave of [...this.elections]) leave();
-      await this.#waitAtMost(drainMs, () => this.#acquisitionCount === 0 && !this.#hasWork);
+      await this.#waitAtMost(drainMs, () => this.#work.acquisitionCount === 0 && !this.#hasWork);
     }
 
     context.cancellations.close(this.isDraining ? (resources) => this.createRefusal(resources) : undefined);
     context.sharedTimer.cancelAll();
     recovery.close();
     if (this.#hasWork) {
-      for (const held of this.heldLocks.toArray())
+      for (const held of this.#work.listLocks())
         held.askHolderToStop('is about to be released: close() was called');
       await this.#waitAtMost(timeoutMs, () => !this.#hasWork);
     }
 
     context.renewalCancellations.close();
     this.#giveUpLocksInUse();
-    const locks = [...this.heldLocks.toArray(), ...this.#endedLocks];
+    const locks = [...this.#work.listLocks(), ...this.#endedLocks];
     // A release rejects if the user's telemetry throws, which must not leave the connections open.
     await Promise.allSettled(
       locks.filter((held) => held.isReleased || !this.isDraining).map((held) => held.release()),
@@ -157,23 +127,18 @@ export class Shutdown {
   }
 
   get #hasWork(): boolean {
-    return this.runningCallbacks.size > 0 || (this.#waitsForLocks && this.heldLocks.size > 0);
+    return this.#work.callbackCount > 0 || (this.#waitsForLocks && this.#work.lockCount > 0);
   }
 
   /** Whether all remaining work consists of callbacks that have called `close`. */
   #isOnlyClosingLeft(): boolean {
-    const running = this.runningCallbacks.toArray();
-    if (!running.every(({ hasCalledClose }) => hasCalledClose)) return false;
     return (
-      !this.#waitsForLocks ||
-      this.heldLocks.toArray().every((held) => running.some((call) => call.held === held))
+      this.#work.areAllCallbacksClosing() && !(this.#waitsForLocks && this.#work.hasLockWithoutCallback())
     );
   }
 
   #giveUpLocksInUse(): void {
-    const locks = this.#waitsForLocks
-      ? this.heldLocks.toArray()
-      : this.runningCallbacks.toArray().map(({ held }) => held);
+    const locks = this.#waitsForLocks ? this.#work.listLocks() : this.#work.listLocksOfCallbacks();
     const inUse = locks.filter(({ isHeld }) => isHeld);
     if (inUse.length === 0) return;
     const names = [...new Set(inUse.flatMap(({ resources }) => resources))];
@@ -205,13 +170,6 @@ export class Shutdown {
   }
 
   #waitAtMost(ms: number, isMet: () => boolean): Promise<void> {
-    return sleep(this.#services.context.settings.world, ms, undefined, wakerOf(this.#until(isMet)));
-  }
-
-  #until(isMet: () => boolean): Promise<void> {
-    const latch = new Latch();
-    this.#conditions.push({ isMet, latch });
-    this.onProgress();
-    return latch.whenOpen;
+    return sleep(this.#services.context.settings.world, ms, undefined, wakerOf(this.#work.until(isMet)));
   }
 }

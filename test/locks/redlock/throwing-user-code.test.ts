@@ -81,7 +81,7 @@ it.each(HOOKS)('every name can be locked again after %s has thrown for a while',
   expect(warn).toHaveBeenCalledTimes(isTelemetry && failing !== 'record release' ? 1 : 0);
   fail.mockImplementation(() => undefined);
   await clock.advanceUntil(Promise.all(useAll(1_000)));
-  expect([locks.counters.held, locks.shutdown.runningCallbacks.size]).toEqual([0, 0]);
+  expect([locks.counters.held, locks.work.callbackCount]).toEqual([0, 0]);
 });
 
 it('the drop-in releases a lock if an error listener throws while it is being granted', async () => {

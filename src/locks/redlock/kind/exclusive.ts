@@ -231,7 +231,7 @@ export class ExclusiveKind implements LockKind {
   }
 
   #blockReaders(ms: number): void {
-    const request = writerWaitingRequest(this.caller.keys, ms, this.caller.services.values.nextName());
+    const request = writerWaitingRequest(this.caller.keys, ms, this.caller.context.values.nextName());
     for (const batcher of this.context.batchers) batcher.send(request, () => {});
   }
 }

@@ -65,7 +65,7 @@ export class FairKind extends ExclusiveKind {
     // Callers in this process wait in the queues in Redis, like all others.
     super(caller, { otherChannels: keys.map(({ queueKey }) => queueKey), turn: NO_TURN });
     this.#keys = keys;
-    this.#waiterId = caller.services.values.nextName();
+    this.#waiterId = caller.context.values.nextName();
   }
 
   override async awaitTurn(): Promise<boolean> {

@@ -1,6 +1,5 @@
 /** One call for a lock, until it is granted or refused: how long it may still wait, and what the instances last said. */
 import type { ResourceKeys } from '../core/key.ts';
-import type { LockValues } from '../core/lock-value.ts';
 import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from '../error.ts';
 import { buildAdvice, graceLeftMs } from '../failure/advice.ts';
 import type { BlockingHolder } from '../failure/holder.ts';
@@ -44,7 +43,6 @@ export interface SharedServices {
   readonly recovery: Recovery;
   readonly localQueue: LocalQueue;
   readonly outage: Outage;
-  readonly values: LockValues;
   /** The work that finished calls have left behind, and that `close` waits for. */
   readonly cleanUps: Set<Promise<unknown>>;
   /** When a scan last found a client of version 0.8 or earlier using a semaphore, on the monotonic clock. */
