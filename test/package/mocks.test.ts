@@ -50,6 +50,17 @@ it("the servers follow Jest's fake timers, and ignore its stubs", async () => {
       expect(await redis.dbsize()).toBe(0);
     });
     test('legacy fake timers', () => jest.useFakeTimers({ legacyFakeTimers: true }) && timesOut(jest.advanceTimersByTime));
+    test.each(['advanceTimersByTime', 'advanceTimersToNextTimer', 'runOnlyPendingTimers', 'runAllTimers'])('legacy %s with a stub of Date.now', (advance) => {
+      jest.useFakeTimers({ legacyFakeTimers: true });
+      const startMs = Date.now();
+      const now = jest.spyOn(Date, 'now').mockReturnValue(startMs);
+      const server = servers.at(advance + '.invalid');
+      server.call('SET', 'brief', 1, 'EX', 60);
+      server.call('SET', 'session', 'alice', 'EX', 3600);
+      now.mockReturnValue(startMs + 120_000);
+      jest[advance](120_000);
+      expect([server.call('DBSIZE'), jest.getTimerCount(), setTimeout.mock.calls.length]).toEqual([1, 0, 0]);
+    });
     test('stubs', async () => {
       const stubs = [[Date, 'now'], [performance, 'now'], [Math, 'random'], [global, 'setTimeout']].map((each) => jest.spyOn(...each).mockReturnValueOnce(0));
       await redis.set('session', 'alice', 'EX', 3600);
@@ -64,7 +75,7 @@ it("the servers follow Jest's fake timers, and ignore its stubs", async () => {
     "module.exports = require('tidelock/jest').withTidelock({ transform: {}, testRegex: 'mocks.jest.cjs$' });",
   );
   expect(await run(APP, process.execPath, tool('jest/bin/jest.js'), '--config', config)).toMatch(
-    /Tests: +5 passed/,
+    /Tests: +9 passed/,
   );
 });
 

@@ -3,6 +3,7 @@
  * it, because under Jest their own code may run outside the test file's sandbox (see jest-setup.ts).
  */
 import { findJest, type JestModules } from './jest-modules.ts';
+import { mainGlobal, oncePerProcess } from './realm.ts';
 
 export interface TestRealm {
   /** The tests' global object. Read its properties on each use, because tests replace them. */
@@ -13,6 +14,11 @@ export interface TestRealm {
 /** Returns the realm that loaded this module. */
 export function currentRealm(): TestRealm {
   return { global: globalThis, jest: findJest() };
+}
+
+/** Jest's legacy fake timers, by the global object of their test file. Only the runtime of `withTidelock` can reach them. */
+export function legacyTimersByGlobal(): WeakMap<object, object> {
+  return oncePerProcess('legacy Jest timers', () => new mainGlobal.WeakMap());
 }
 
 /** Whether the realm's Jest test file has finished. The process may go on to run other files. */

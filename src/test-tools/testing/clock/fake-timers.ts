@@ -6,13 +6,13 @@ import { createRequire } from 'node:module';
 import nodeTimers from 'node:timers';
 import { promisify } from 'node:util';
 import { realSetTimeout } from '../../../base/event-loop.ts';
-import type { TestRealm } from '../../intercept/base/test-realm.ts';
+import { legacyTimersByGlobal, type TestRealm } from '../../intercept/base/test-realm.ts';
 
 export interface FakeTimers {
   /** The same for as long as these fake timers stay installed. */
   readonly identity: object;
   /** The object whose methods, such as `tick`, advance the time. */
-  readonly controls?: object;
+  readonly controls?: object | undefined;
   readonly timers: {
     setTimeout(callback: () => void, delayMs: number): unknown;
     clearTimeout(handle: never): void;
@@ -49,14 +49,25 @@ export function findFakeTimers(realm: TestRealm): FakeTimers | undefined {
   const clock = findSinonClock(realm, 'setTimeout');
   if (clock !== undefined) return { identity: clock, controls: clock, timers: clock };
   if (setTimeout === realSetTimeout || typeof setTimeout !== 'function') return undefined;
+  if (realm.jest !== undefined) return findLegacyJestTimers(realm);
   const found = { identity: setTimeout, timers: { setTimeout, clearTimeout } };
-  // Jest's legacy fake timers are mock functions. Unlike spies, they can be promisified.
-  if (realm.jest !== undefined)
-    return '_isMockFunction' in setTimeout && promisify.custom in setTimeout ? found : undefined;
   const { jasmine } = realm.global as { readonly jasmine?: Jasmine };
   if (jasmine?.isSpy?.(setTimeout) === false) return { ...found, controls: jasmine.clock() };
   // The fake timers of node:test also replace the exports of node:timers.
   if (setTimeout !== nodeTimers.setTimeout) return undefined;
   const { mock } = createRequire(import.meta.url)('node:test');
   return mock?.timers && { ...found, controls: Object.getPrototypeOf(mock.timers) };
+}
+
+/** Jest's legacy fake timers are mock functions. Unlike spies, they can be promisified. */
+function findLegacyJestTimers({ global }: TestRealm): FakeTimers | undefined {
+  const { setTimeout, clearTimeout } = global;
+  if (!('_isMockFunction' in setTimeout && promisify.custom in setTimeout)) return undefined;
+  const timers = { setTimeout: unwrapMock(setTimeout), clearTimeout: unwrapMock(clearTimeout) };
+  return { identity: setTimeout, controls: legacyTimersByGlobal().get(global), timers };
+}
+
+/** Returns a mock's implementation, so that the test doesn't count the servers' calls. */
+function unwrapMock<Mock extends object>(mock: Mock): Mock {
+  return (mock as { getMockImplementation?(): Mock | undefined }).getMockImplementation?.() ?? mock;
 }

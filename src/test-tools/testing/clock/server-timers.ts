@@ -15,7 +15,13 @@ import type { FakeTimers } from './fake-timers.ts';
 /** How often to check whether the test has set the date, or has installed or removed fake timers. */
 const POLL_INTERVAL_MS = 100;
 /** The methods of fake timers that jump from timer to timer. */
-const JUMPING_METHODS = ['next', 'runAll', 'runToLast'].flatMap((name) => [name, `${name}Async`]);
+const JUMPING_METHODS = [
+  ...['next', 'runAll', 'runToLast'].flatMap((name) => [name, `${name}Async`]),
+  // Jest's legacy timers.
+  'advanceTimersToNextTimer',
+  'runAllTimers',
+  'runOnlyPendingTimers',
+];
 
 /** The test's side of the clock. */
 export interface TimerHost {
@@ -75,7 +81,7 @@ export class ServerTimers {
     this.#wrappedControls.add(controls);
     if ('next' in controls && !(BOUNDED_NEXT_KEY in controls))
       Reflect.set(controls, BOUNDED_NEXT_KEY, controls.next);
-    for (const name of ['tick', 'tickAsync', BOUNDED_NEXT_KEY])
+    for (const name of ['tick', 'tickAsync', 'advanceTimersByTime', BOUNDED_NEXT_KEY])
       wrapMethod(controls, name, { before: () => this.#beginAdvance(), after: () => this.#endAdvance() });
     for (const name of JUMPING_METHODS) wrapMethod(controls, name, { after: () => this.#catchUp() });
     return fakes;

@@ -5,6 +5,7 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { tryOrUndefined } from '../../../base/error.ts';
+import { legacyTimersByGlobal } from '../../intercept/base/test-realm.ts';
 import { announceOverride, prependFile, resolveTidelockFile } from '../runner-config.ts';
 
 /** Jest freezes this object, but not its arrays. */
@@ -15,18 +16,24 @@ interface ProjectConfig {
   readonly setupFiles: string[];
 }
 
+interface JestEnvironment {
+  readonly global: object;
+  readonly fakeTimers?: object | null;
+}
+
 /**
  * Returns a constructor that repairs the configuration, and then creates the actual runtime.
  * @param userRuntime the value of the user's own `runtime` option
  */
 export function wrapRuntime(userRuntime?: string) {
-  return function Runtime(config: ProjectConfig, ...others: unknown[]): object {
+  return function Runtime(config: ProjectConfig, environment: JestEnvironment, ...others: unknown[]): object {
     putSetupFilesFirst(config.setupFiles);
+    if (environment.fakeTimers) legacyTimersByGlobal().set(environment.global, environment.fakeTimers);
     const loaded =
       userRuntime === undefined
         ? requireJestRuntime(config)
         : createRequire(join(config.rootDir, 'package.json'))(userRuntime.replace(/^<rootDir>/, './'));
-    return new (loaded.default ?? loaded)(config, ...others);
+    return new (loaded.default ?? loaded)(config, environment, ...others);
   };
 }
 
