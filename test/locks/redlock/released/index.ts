@@ -31,7 +31,8 @@ export const RELEASES = {
   '0.7.0': await load<ReleaseWithDropIn>('0.7.0'), // 2397c39a
   '0.8.0': await load<ReleaseWithDropIn>('0.8.0'), // 1edd065e
   '0.9.0': await load<ReleaseWithDropIn>('0.9.0'), // 2ccf2a09
-  '0.10.0': await load<ReleaseWithDropIn>('0.10.0'),
+  '0.10.0': await load<ReleaseWithDropIn>('0.10.0'), // c2efc109
+  '0.11.0': await load<ReleaseWithDropIn>('0.11.0'),
 };
 
 /** The manual of 0.7 told operators to announce a move with this script. Its argument is a number of seconds. */
