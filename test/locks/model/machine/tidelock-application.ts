@@ -19,6 +19,7 @@ export const OLDER_CLIENTS = {
   '0.7': RELEASES['0.7.0'].Redlock,
   '0.8': RELEASES['0.8.0'].Redlock,
   '0.9': RELEASES['0.9.0'].Redlock,
+  '0.10': RELEASES['0.10.0'].Redlock,
 };
 export type Release = keyof typeof OLDER_CLIENTS;
 

@@ -91,7 +91,18 @@ function drawDeployment(random: SeededRandom): Deployment {
     }),
   });
   const drawNeighbour = (): Neighbour => {
-    const library = pick(random, ['tidelock', 'tidelock', '0.9', '0.8', '0.7', '0.6', '0.5', '0.4', '0.3']);
+    const library = pick(random, [
+      'tidelock',
+      'tidelock',
+      '0.10',
+      '0.9',
+      '0.8',
+      '0.7',
+      '0.6',
+      '0.5',
+      '0.4',
+      '0.3',
+    ]);
     // A release that starts a grace period on a cluster would check all 16,384 slots.
     const isCheap = random.chance(0.5) || (isCluster && library !== 'tidelock');
     const options: RedlockOptions = isCheap ? { restart: 'nothing' } : drawOptions();
