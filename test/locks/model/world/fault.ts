@@ -96,6 +96,7 @@ export function startSuccessor(run: Run, index: number, memory: Memory, isUsed: 
   const successor: ServerProcess = {
     ...server.master,
     ...{ run: ++state.ids, startedAtMs: state.nowMs, term: 0, wasReplica: false, hasTakenOver: true },
+    wasUsed: isUsed,
     data: setting.runner.copy(dataOf(run, index, memory, 'saved'), 'snapshot'),
     loadedKeys: memory === 'none' ? 0 : LOADED_KEYS,
     // Its record can't have been dated in the same millisecond as the old server's.

@@ -410,7 +410,7 @@ function graceOverAtMs(run: Run): number {
   const mayBeCheap =
     setting.libraries.length > 0 || setting.rules.some(({ restart }) => restart === 'nothing');
   const lacksInfo = setting.identity === 'witness' || (setting.identity === 'outside' && mayBeCheap);
-  const hasFailedOver = lacksInfo || state.servers.some(({ master }) => master.epoch > 0);
+  const hasFailedOver = lacksInfo || state.servers.some(({ master }) => master.epoch > 0 || master.wasUsed);
   return state.nowMs + 1.02 * longestGraceMs(run) + SLACK_MS + (hasFailedOver ? 2 * OLD_MASTER_MS : 0);
 }
 

@@ -19,6 +19,8 @@ export interface ServerProcess {
   readonly wasReplica: boolean;
   /** Whether it was already running beside the previous master, at another address. */
   readonly hasTakenOver?: true | undefined;
+  /** Whether it had its own record before it took over. If that is older than the old server's, it looks like a failback. */
+  readonly wasUsed?: boolean | undefined;
   /** The offset of its clock. */
   readonly clockMs: number;
 }
@@ -218,9 +220,10 @@ export function processKey({
   term,
   wasReplica,
   hasTakenOver,
+  wasUsed,
   clockMs,
 }: ServerProcess): string {
-  return `${data.id} ${machine} ${run} ${startedAtMs} ${loadedKeys} ${epoch} ${term} ${wasReplica} ${hasTakenOver} ${clockMs}`;
+  return `${data.id} ${machine} ${run} ${startedAtMs} ${loadedKeys} ${epoch} ${term} ${wasReplica} ${hasTakenOver} ${wasUsed} ${clockMs}`;
 }
 
 function requestKey(request: Request): string {
