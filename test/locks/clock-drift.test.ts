@@ -9,7 +9,7 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Deployment, findCounterexample, lastMoment, runParameters, step } from './deployment.ts';
+import { Deployment, FIXED_SEED, findCounterexample, lastMoment, runParameters, step } from './deployment.ts';
 
 const MAX_TTL_MS = 10_000;
 /** The time that a waiter may need to notice that a lock has expired. */
@@ -142,7 +142,7 @@ describe.each([1, 3])('with drifting clocks, on %i server(s)', (servers) => {
 
   it('the property fails if clocks drift three times as much as clockRateBound allows', async () => {
     const { message, stepCount } = await findCounterexample(
-      fc.assert(locksAreCorrect(servers, 3), parameters),
+      fc.assert(locksAreCorrect(servers, 3), { ...parameters, seed: FIXED_SEED }),
     );
     expect(message).toBe('two clients hold the lock');
     expect(stepCount).toBeLessThanOrEqual(2 + 2); // with `lastMoment` and `rejoin`

@@ -29,10 +29,15 @@ const RESOURCE = 'orders';
 const START = new Date('2027-06-01');
 /** Clients 0 and 1 take turns. The rival tries to get the lock while one of them still relies on it. */
 const RIVAL = 2;
+/** Tests that expect a counterexample keep this seed, because another may find none, or shrink it less far. */
+export const FIXED_SEED = 20261229;
 
 /** The parameters for fast-check. `SEED` chooses other runs, and `SOAK=1` makes many more. */
 export function runParameters(numRuns: number): { seed: number; numRuns: number } {
-  return { seed: Number(process.env.SEED || 20261229), numRuns: process.env.SOAK === '1' ? 3_000 : numRuns };
+  return {
+    seed: Number(process.env.SEED || FIXED_SEED),
+    numRuns: process.env.SOAK === '1' ? 3_000 : numRuns,
+  };
 }
 
 /** Returns the error of the smallest failing run, with its number of steps. It takes the result of `fc.assert`. */

@@ -10,7 +10,15 @@
 import * as fc from 'fast-check';
 import type { RedlockOptions } from 'tidelock/redlock';
 import { describe, expect, it } from 'vitest';
-import { Deployment, findCounterexample, lastMoment, runParameters, type Step, step } from './deployment.ts';
+import {
+  Deployment,
+  FIXED_SEED,
+  findCounterexample,
+  lastMoment,
+  runParameters,
+  type Step,
+  step,
+} from './deployment.ts';
 
 /** `old-master-stops`: a replaced master closes its connections within 15 s. */
 const OLD_MASTER_MS = 15_000;
@@ -271,7 +279,7 @@ describe.each([1, 3])('with failovers, on %i server(s)', (servers) => {
       'the old master grants a lock at its last moment'
     ];
     const { message, stepCount } = await findCounterexample(
-      fc.assert(locksAreCorrect(servers, scenario), runParameters(6)),
+      fc.assert(locksAreCorrect(servers, scenario), { ...runParameters(6), seed: FIXED_SEED }),
     );
     expect(message).toBe('two clients hold the lock');
     expect(stepCount).toBeLessThanOrEqual(6);
