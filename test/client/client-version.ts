@@ -99,7 +99,12 @@ function nodeRedisRows(version: string, module: NodeRedisModule, options: object
     const client = made as NodeRedisClient;
     client.on('error', () => {});
     await client.connect();
-    return { client: made as LockClient, end: () => (client.destroy ?? client.disconnect)?.call(client) };
+    const end = () => {
+      // If a pool of 5.12 or 6.0 is destroyed with several commands in flight, it sets a timer that throws.
+      if ('cleanupTimeout' in made) setImmediate(() => clearTimeout(made.cleanupTimeout as NodeJS.Timeout));
+      return (client.destroy ?? client.disconnect)?.call(client);
+    };
+    return { client: made as LockClient, end };
   };
   const urlOf = (port: number) => `redis://${LOOPBACK}:${port}`;
   const rows: ClientRow[] = [
