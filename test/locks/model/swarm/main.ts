@@ -18,6 +18,9 @@ const { values } = parseArgs({
     html: { type: 'string' },
   },
 });
+// The walks cause outages on purpose, and the locks' warnings would bury the report.
+process.removeAllListeners('warning');
+
 const firstSeed = Number(values.seed);
 const endMs = performance.now() + 1_000 * Number(values.seconds);
 let [seed, moves, failures] = [firstSeed, 0, 0];

@@ -391,7 +391,11 @@ function expect(
  * lock has been released, so there is nothing to wait for.
  */
 function freeAtMs({ state, setting }: Run): number {
-  const isAbandoned = state.ledger.hasLoss || state.ledger.ticket?.isAdopted === false;
+  // redlock 5 keeps its partial grants while it waits for a server that is down.
+  const isPeerStuck = state.clients.some(
+    (client, index) => setting.libraries[index] === 'redlock 5' && client.state.output.pending.length > 0,
+  );
+  const isAbandoned = isPeerStuck || state.ledger.hasLoss || state.ledger.ticket?.isAdopted === false;
   const ends = state.servers.flatMap(({ master, downAtMs }) =>
     downAtMs !== undefined || !isAbandoned
       ? []
