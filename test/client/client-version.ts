@@ -101,7 +101,10 @@ function nodeRedisRows(version: string, module: NodeRedisModule, options: object
     await client.connect();
     const end = () => {
       // If a pool of 5.12 or 6.0 is destroyed with several commands in flight, it sets a timer that throws.
-      if ('cleanupTimeout' in made) setImmediate(() => clearTimeout(made.cleanupTimeout as NodeJS.Timeout));
+      if ('cleanupTimeout' in made && '_self' in made) {
+        clearTimeout(made.cleanupTimeout as NodeJS.Timeout);
+        Object.defineProperty(made._self, 'cleanupTimeout', { set: clearTimeout });
+      }
       return (client.destroy ?? client.disconnect)?.call(client);
     };
     return { client: made as LockClient, end };

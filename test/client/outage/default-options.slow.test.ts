@@ -18,15 +18,9 @@ const OUTAGE_MS = 4_000;
 /** The pods share this process. If all recovered at once, they could delay a probe by more than the second that a call waits for it. */
 const STAGGER_MS = 300;
 
-async function openPod({ open, isPool }: ClientRow, port: number) {
-  const { client, end: destroy } = await open(port);
+async function openPod({ open }: ClientRow, port: number) {
+  const { client, end } = await open(port);
   (client as Redis).on('error', () => {});
-  const end = async () => {
-    // Up to node-redis 6.0, a pool that is destroyed before it has closed its extra connections throws from a timer.
-    const pool = client as { readonly totalClients?: number };
-    if (isPool) await until('the pool to shrink', () => pool.totalClients! <= 1, 10_000).catch(() => {});
-    await destroy();
-  };
   return { client, end, locks: new Redlock([client]) };
 }
 

@@ -11,6 +11,8 @@ import { CLIENT_ROWS, type ClientRow } from '../client-version.ts';
 /** A wait loads its scripts, asks, subscribes and asks again within this many requests. The later ones are its polls. */
 const REQUESTS = 12;
 const MOMENTS = [...Array.from({ length: REQUESTS }, (_, index) => index + 1), -1, -2];
+/** The soak runs over a hundred waits at once in this process. */
+const TIMEOUT_MS = 180_000;
 const HELD = { ttlMs: 600_000 };
 const REQUEST_PATTERN = /\r\n(evalsha|eval|subscribe)\r\n/i;
 
@@ -86,7 +88,11 @@ async function waitThroughDrop(row: ClientRow, { block, wait }: Wait, dropsAt: n
     () => 'granted',
     (error: Error) => `after a drop at request ${dropsAt}: ${error.message}`,
   );
-  await until('the moment to release', () => proxy.state.requests >= (dropsAt > 0 ? dropsAt : REQUESTS));
+  await until(
+    'the moment to release',
+    () => proxy.state.requests >= (dropsAt > 0 ? dropsAt : REQUESTS),
+    TIMEOUT_MS,
+  );
   if (dropsAt < 0) proxy.state.dropsAt = proxy.state.requests - dropsAt;
   await held.release();
   expect(await waiting).toBe('granted');
@@ -104,7 +110,7 @@ const [POOL_CASES = [], ...OTHER_CASES] = TITLES.map((title) =>
 
 it.concurrent.for([...sampleCases(POOL_CASES, 2), ...sampleCases(OTHER_CASES.flat(), 1)])(
   'on $row.title, a caller that waits for $wait.title gets it',
-  { timeout: 180_000 },
+  { timeout: TIMEOUT_MS },
   async ({ row, wait }, context) => {
     await Promise.all(MOMENTS.map((dropsAt) => waitThroughDrop(row, wait, dropsAt, context)));
   },
