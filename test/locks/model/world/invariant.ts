@@ -171,9 +171,11 @@ function protects(run: Run, client: number, index: number): boolean {
     const graceEndsAtMs = timeAfter(setting, server.master, Number(fieldOf(record, 'until') ?? 0) - 1);
     // A lock that is extended after its reclaim gets its new TTL with the next poll.
     const hasPollLeft = graceEndsAtMs >= state.nowMs + GRACE_MS / 4;
+    // If the lock has been extended since, its deadline rests on the quorum that extended it.
+    const isOutdated = untilMs < hold.untilMs;
     return (
       graceEndsAtMs >= neededUntilMs ||
-      stored.some((lock) => lock.key === key && (lock.untilMs >= neededUntilMs || hasPollLeft))
+      stored.some((lock) => lock.key === key && (lock.untilMs >= neededUntilMs || hasPollLeft || isOutdated))
     );
   });
 }
