@@ -76,8 +76,8 @@ class LexState {
   lexer!: Lexer;
   readonly envn = ENVIRONMENT_NAME;
   readonly t = { token: 0, seminfo: { r: 0, ts: '' } };
-  /** The lookahead token's type, or 0 if it hasn't been read. Its value is still in the lexer. */
-  lookahead = 0;
+  /** The lookahead token's type, which is 0 for a NUL byte. Its value is still in the lexer. */
+  lookahead: number | undefined;
   linenumber = 1;
   lastline = 1;
 }
@@ -95,10 +95,10 @@ const llex = {
   luaX_next(ls: LexState): void {
     const { lexer, t } = ls;
     ls.lastline = ls.linenumber;
-    t.token = ls.lookahead === 0 ? lexer.read() : ls.lookahead;
+    t.token = ls.lookahead ?? lexer.read();
     t.seminfo.r = lexer.number;
     t.seminfo.ts = lexer.text;
-    ls.lookahead = 0;
+    ls.lookahead = undefined;
     ls.linenumber = lexer.line;
   },
   luaX_lookahead(ls: LexState): number {
