@@ -171,7 +171,7 @@ function protects(run: Run, client: number, index: number): boolean {
     const graceEndsAtMs = timeAfter(setting, server.master, Number(fieldOf(record, 'until') ?? 0) - 1);
     // A lock that is extended after its reclaim gets its new TTL with the next poll.
     const hasPollLeft = graceEndsAtMs >= state.nowMs + GRACE_MS / 4;
-    // If the lock has been extended since, its deadline rests on the quorum that extended it.
+    // A copy that would have expired before the deadline isn't part of the quorum that backs the lock.
     const isOutdated = untilMs < hold.untilMs;
     return (
       graceEndsAtMs >= neededUntilMs ||
