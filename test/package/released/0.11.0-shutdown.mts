@@ -10,6 +10,7 @@ const closed = leaving.close({ drainMs: 60_000, timeoutMs: 1_000 });
 const refusal = await leaving.acquire('invoice').catch((error: unknown) => error);
 console.log(refusal instanceof LockUnavailable && refusal.isClosing); // true
 console.log(lock.signal.aborted); // false
+console.log(lock.isHeld); // true
 console.log(await staying.tryAcquire('report')); // undefined
 
 await lock.release();
