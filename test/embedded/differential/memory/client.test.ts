@@ -33,32 +33,29 @@ describe.skipIf(!oracleAvailable)(
       await oracle.stop();
     });
 
-    async function growth(at: number, act: (client: RawConnection) => Promise<void>): Promise<number> {
+    async function growth(at: number, commands: readonly (readonly string[])[]): Promise<number> {
       const watcher = await RawConnection.connect(at);
       await watcher.call('DEBUG', 'REPLYBUFFER', 'RESIZING', '0');
       const client = await RawConnection.connect(at);
       const [, id = ''] = /:(\d+)/.exec(await client.call('CLIENT', 'ID')) ?? [];
-      const size = async (): Promise<number> => {
-        const line = await watcher.call('CLIENT', 'LIST', 'ID', id);
-        return Number(/tot-mem=(\d+)/.exec(line)?.[1]);
-      };
+      const describeClient = () => watcher.call('CLIENT', 'LIST', 'ID', id);
+      const size = async () => Number(/tot-mem=(\d+)/.exec(await describeClient())?.[1]);
       const before = await size();
-      await act(client);
+      for (const args of commands) {
+        if (args[0] === 'BLPOP') {
+          client.send(`${args.join(' ')}\r\n`);
+          await expect.poll(describeClient).toContain(' flags=b ');
+        } else await client.call(...args);
+      }
       const after = await size();
       client.close();
       watcher.close();
       return after - before;
     }
 
-    it.each(Object.keys(ACTIVITIES))('with %s', async (activity) => {
-      const act = async (client: RawConnection): Promise<void> => {
-        for (const args of ACTIVITIES[activity] ?? []) {
-          if (args[0] === 'BLPOP') client.send(`${args.join(' ')}\r\n`);
-          else await client.call(...args);
-        }
-      };
-      const theirs = await growth(oracle.port, act);
-      expect(await growth(port, act)).toBe(theirs);
+    it.each(Object.entries(ACTIVITIES))('with %s', async (_activity, commands) => {
+      const theirs = await growth(oracle.port, commands);
+      expect(await growth(port, commands)).toBe(theirs);
       expect(theirs).toBeGreaterThan(0);
     });
   },
