@@ -78,11 +78,11 @@ export class LockMaintainer implements WatchedLock {
     const request = missing.length > 0 ? this.#lock.holder.copy() : undefined;
     if (request === undefined) return;
     for (const index of missing)
-      this.#context.batchers[index]?.send(request, (answer) => {
+      this.#context.batchers[index]?.send(request, (answer, _instance, wasGrantDiscarded) => {
         const vote = parseVote(answer);
         this.#context.batchers[index]?.health.onVote(vote);
-        if (vote.kind === 'granted') this.#lock.onStoredAtInstance(index);
-        else if (vote.kind === 'held' && this.#lock.isHeld) this.#retryCopy(index, retryMs);
+        if (vote.kind === 'granted' || wasGrantDiscarded) this.#lock.onStoredAtInstance(index);
+        if (vote.kind === 'held' && this.#lock.isHeld) this.#retryCopy(index, retryMs);
       });
   }
 

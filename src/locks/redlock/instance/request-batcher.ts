@@ -22,6 +22,7 @@ import type { ReplyTags } from '../core/reply-tag.ts';
 import type { CallArguments, Request } from '../core/request.ts';
 import { type CheckResult, RestartCheck, type RestartPolicy } from '../core/restart-check.ts';
 import type { Scripts } from '../core/script.ts';
+import { parseVote } from '../core/vote.ts';
 import { EndOfTickQueue } from '../scheduling/end-of-tick-queue.ts';
 import { Backlog, type BacklogEntry } from './backlog.ts';
 import { guardInstance } from './guarded-instance.ts';
@@ -76,12 +77,17 @@ export interface BatcherOptions extends ProbeListeners, HealthOptions {
   readonly merger?: RequestMerger;
 }
 
-/** Receives the answer and the instance's index. */
-export type AnswerListener = (answer: unknown, instance: number) => void;
+/**
+ * Receives the answer and the instance's index.
+ * @param wasGrantDiscarded whether the request was granted before a restart check, and then repeated. The instance may store
+ * the lock even if it has refused the repeat
+ */
+export type AnswerListener = (answer: unknown, instance: number, wasGrantDiscarded?: boolean) => void;
 
 interface QueuedRequest {
   readonly request: Request;
   readonly listener: AnswerListener;
+  wasGrantDiscarded?: true;
 }
 
 /** A script call that hasn't been answered. */
@@ -359,6 +365,7 @@ export class RequestBatcher {
       if (record === this.#restartRecordKey && isCrossSlotError(reply)) this.#resendBySlot(flight);
       else this.#completeCall(flight, reply);
     } else if (prefix.needsCheck === true && !this.#restartCheck.isTrustedReply(record, reply)) {
+      markDiscardedGrants(flight.batch, reply);
       if (flight.restartCheckRetries++ < MAX_RESTART_CHECK_RETRIES)
         void this.#resendAfterRestartCheck(flight, record);
       else this.#completeCall(flight, new Error("the server's identity changes with every request"));
@@ -404,12 +411,12 @@ export class RequestBatcher {
       return;
     }
     const answers = isError(reply) ? undefined : parseAnswers(reply, batch.map(expectedAnswerOf));
-    for (const [i, { request, listener }] of batch.entries()) {
+    for (const [i, { request, listener, wasGrantDiscarded }] of batch.entries()) {
       const answer = answers?.[i] ?? (isError(reply) ? reply : [reply]);
       if (isError(answer)) this.#releaseRetries.add(request);
       const fallback = request.fallback?.(answer);
       if (fallback !== undefined) this.send(fallback, listener);
-      else listener(answer, this.#instanceIndex);
+      else listener(answer, this.#instanceIndex, wasGrantDiscarded);
     }
   }
 }
@@ -431,6 +438,12 @@ function groupByScriptAndSlot(
     else group.push(queued);
   }
   return groups.values();
+}
+
+function markDiscardedGrants(batch: readonly QueuedRequest[], reply: unknown): void {
+  const answers = parseAnswers(reply, batch.map(expectedAnswerOf)) ?? [];
+  for (const [i, answer] of answers.entries())
+    if (parseVote(answer).kind === 'granted') batch[i]!.wasGrantDiscarded = true;
 }
 
 function expectedAnswerOf({ request }: QueuedRequest): number {

@@ -91,7 +91,7 @@ export class RoundRunner implements TimedOperation {
   #onAnswered: (() => void) | undefined;
   #removeCancelListener: (() => void) | undefined;
   #rivals: Map<number, Rival> | undefined;
-  readonly #onAnswer = (answer: unknown, instance: number) => {
+  readonly #onAnswer: AnswerListener = (answer, instance, wasGrantDiscarded) => {
     this.#params.onAnswer?.(answer, instance);
     const vote = this.#params.request.isAcquisition ? parseVote(answer) : parseExtensionVote(answer);
     if (vote.kind === 'held')
@@ -100,6 +100,13 @@ export class RoundRunner implements TimedOperation {
     // During a grace period, a server extends locks but grants none.
     if (this.#params.request.isAcquisition) this.#healthOf(instance).onVote(vote);
     this.#countVote(instance, vote, false);
+    if (
+      wasGrantDiscarded &&
+      isUnavailableVote(vote) &&
+      this.#params.request.isAcquisition &&
+      this.ballot.phase === 'lost'
+    )
+      this.pendingReleases.releaseLateGrant(instance);
   };
 
   constructor(context: QuorumContext, params: RoundParams, ballot = new Ballot(context, params)) {
