@@ -27,7 +27,8 @@ export interface RunOnceOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'm
   readonly periodMs: number;
   /**
    * How long to keep trying while Redis is down or in its grace period, in milliseconds. Set it for a job that runs
-   * rarely, so that an outage doesn't cost a run. The call never waits for another process's run.
+   * rarely, so that an outage doesn't cost a run. The call never waits for another process's run, and stops trying after
+   * `close()`, even with `drainMs`.
    * @defaultValue No wait for an outage. A grace period is waited out, for up to a minute or one period if that is longer
    */
   readonly waitMs?: number;
