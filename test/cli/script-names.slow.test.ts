@@ -77,6 +77,14 @@ it.each(['eval', 'lint'])('%s lists names that work if a name is unknown', async
   expect((await cli.run([command, 'a.ts:GONE'])).stderr).toContain('it contains a.ts:1, a.ts:2');
 });
 
+it('bundle refuses two scripts of the same name that are selected by their lines', async () => {
+  enterProject({ 'a.ts': `{ const LUA = "${DECOY}"; }\n{ const LUA = "${WANTED}"; }` });
+  expect(await cli.run(['bundle', 'a.ts:1', 'a.ts:2', '--out', 'out.ts'])).toMatchObject({
+    code: 1,
+    stderr: 'a.ts:1 and a.ts:2: two scripts are called LUA. Rename one of them.\n',
+  });
+});
+
 it.each([
   ['a.ts', "const A = `return redis.call('${isDry ? 'DEL' : 'GET'}', 'a')`;"],
   ['a.py', `A = "return redis.call('DEL', '{}')".format(key)`],

@@ -62,14 +62,21 @@ function realPathOf(file: string): string {
 /**
  * Reads all scripts, omitting files that other scripts include.
  * @param onFile called with every file that a script depends on, even if it is missing
- * @throws Error if an included file is missing
+ * @throws Error if an included file is missing, or two different scripts in a source file have the same name
  */
 export async function readScripts(
   files: readonly string[],
   onFile: (path: string) => void,
 ): Promise<ScriptsByName> {
   const scripts = new Map<string, ExpandedScript>();
+  const embedded = new Map<string, EmbeddedScript>();
   const addEmbedded = (argument: string, script: EmbeddedScript): void => {
+    const first = embedded.get(argument) ?? script;
+    if (first.text !== script.text)
+      throw new Error(
+        `${locationOf(first)} and ${locationOf(script)}: two scripts are called ${script.name}. Rename one of them.`,
+      );
+    embedded.set(argument, first);
     for (const { file } of script.fragments) onFile(file.path);
     scripts.set(argument, script);
   };
@@ -139,10 +146,7 @@ function requireSingleLiteral(script: EmbeddedScript): EmbeddedScript {
 const locationOf = ({ file, origins }: EmbeddedScript): string =>
   `${file}:${(origins.find((origin) => origin.file === file) ?? origins[0])?.line}`;
 
-/**
- * Returns the named scripts in a source file. A script without a name can't become a function of the module.
- * @throws Error if two different scripts have the same name
- */
+/** Returns the named scripts in a source file. A script without a name can't become a function of the module. */
 async function readNamedScripts(file: string): Promise<readonly EmbeddedScript[]> {
   const scripts = await scriptsIn(file);
   const named = scripts.filter(({ name }) => name !== '').map(requireExactSource);
@@ -150,13 +154,6 @@ async function readNamedScripts(file: string): Promise<readonly EmbeddedScript[]
     const advice = `${locationOf(script)}: this script has no name: assign it to a constant`;
     if (named.length === 0) throw new Error(advice);
     console.error(`Warning: ${advice}`);
-  }
-  for (const script of named) {
-    const first = named.find(({ name }) => name === script.name);
-    if (first !== undefined && first.text !== script.text)
-      throw new Error(
-        `${locationOf(first)} and ${locationOf(script)}: two scripts are called ${script.name}. Rename one of them.`,
-      );
   }
   return named;
 }
