@@ -10,7 +10,10 @@ import {
   type EmbeddedScript,
   selectScripts,
 } from '../../../script-tools/project/embedded/embedded-script.ts';
-import { parseScriptSelector } from '../../../script-tools/project/embedded/script-selector.ts';
+import {
+  isJavaScriptFile,
+  parseScriptSelector,
+} from '../../../script-tools/project/embedded/script-selector.ts';
 import { JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES } from '../../../script-tools/project/file/find-files.ts';
 import { fillLineOrigins } from '../../../script-tools/project/file/match-files.ts';
 import { type Project, readProject } from '../../../script-tools/project/project.ts';
@@ -53,7 +56,7 @@ export class CallSources {
   sourceOf({ source, name, kind }: ForwardedCall): CallSource {
     this.#project ??= readProject({
       root: this.#root,
-      include: ['**/*.lua', JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES],
+      include: ['**/*.lua', this.#sourceFileGlob],
       exclude: EXCLUDED_GLOBS,
     });
     const text = toText(source);
@@ -77,6 +80,15 @@ export class CallSources {
         : [...scripts.flatMap(({ allNames }) => allNames), ...this.#findSelectors(scripts, files)],
       isOutsideProject,
     };
+  }
+
+  /**
+   * Other languages are only searched if `--script` names such a file. Another service's copy of a script would otherwise
+   * take the place of the program's own, whose breakpoints would be ignored.
+   */
+  get #sourceFileGlob(): string {
+    const file = parseScriptSelector(this.#scriptFilter ?? '')?.file;
+    return file === undefined || isJavaScriptFile(file) ? JAVASCRIPT_FILES : OTHER_LANGUAGE_FILES;
   }
 
   /** Returns the `--script` value if it selects one of these scripts or files, as the argument of any other command would. */

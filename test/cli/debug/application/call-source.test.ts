@@ -74,3 +74,17 @@ it("labels a package's script with its first comment, and a name that --script a
     label: 'script-aaaaaaaa (Adds a job)',
   });
 });
+
+it.each([
+  [undefined, 'web.js'],
+  ['web.js:POP', 'web.js'],
+  ['api.py:POP', 'api.py'],
+])('with --script %s, locates a script that two languages share in %s', (filter, file) => {
+  const source = bytes("return redis.call('LPOP', KEYS[1])");
+  writeFileSync(join(directory, 'api.py'), `POP = "${source}"`);
+  writeFileSync(join(directory, 'web.js'), `const POP = "${source}";`);
+  const call = { kind: 'script', name: 'a'.repeat(40), source } as ForwardedCall;
+  expect(new CallSources(directory, filter).sourceOf(call).origins).toEqual([
+    { file: join(directory, file), line: 1 },
+  ]);
+});
