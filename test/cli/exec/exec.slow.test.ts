@@ -1,8 +1,9 @@
 /** `tidelock exec` as users run it. */
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import { expect, it } from 'vitest';
 import { buildCommandLine } from '../../support/cli/command-line.ts';
+import { freePort } from '../../support/redis/guarded-server.ts';
 
 const cli = await buildCommandLine();
 
@@ -15,9 +16,10 @@ const node = (body: string): string[] => [
 ];
 
 async function listen(): Promise<{ readonly port: number; close(): Promise<unknown> }> {
-  const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  const port = await freePort();
+  const server = createServer((socket) => socket.destroy()).listen(port, '127.0.0.1');
   await once(server, 'listening');
-  return { port: (server.address() as AddressInfo).port, close: () => once(server.close(), 'close') };
+  return { port, close: () => once(server.close(), 'close') };
 }
 
 it('sets REDIS_URL, and exits with the code of the command', async () => {

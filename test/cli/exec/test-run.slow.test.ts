@@ -7,6 +7,7 @@ import { Engine } from '../../../src/index.ts';
 import { buildCommandLine } from '../../support/cli/command-line.ts';
 import { IS_WINDOWS } from '../../support/platform.ts';
 import { ROOT } from '../../support/project-files.ts';
+import { freePort } from '../../support/redis/guarded-server.ts';
 
 const cli = await buildCommandLine();
 const directory = mkdtempSync(join(tmpdir(), 'tidelock-test-run-'));
@@ -18,13 +19,6 @@ afterAll(async () => {
   await local.close();
   rmSync(directory, { recursive: true });
 });
-
-async function findFreePort(): Promise<number> {
-  const engine = new Engine();
-  const server = await engine.listen();
-  await engine.close();
-  return server.port;
-}
 
 const program = (body: string): string =>
   `const Redis = require('ioredis'), redis = require('redis'), { env } = process; (async () => { ${body}; process.exit(); })()`;
@@ -58,14 +52,14 @@ describe.concurrent.each(['exec', 'fuzz', 'coverage', 'profile', 'portable', 'de
   });
 
   it('suggests --port if the tests fail while nothing listens there', async () => {
-    const free = await findFreePort();
+    const free = await freePort();
     expect((await run([command, ...node('process.exit(1)')], free)).stderr).toContain(`add --port ${free}.`);
   });
 
   it("doesn't suggest --port if it was given", async () => {
     const { stdout, stderr } = await run(
       [command, '--port', '0', ...node('console.log(6 * 7); process.exit(1)')],
-      await findFreePort(),
+      await freePort(),
     );
     expect(stdout).toContain('42');
     expect(stderr).not.toContain('add --port');
@@ -80,7 +74,7 @@ describe.concurrent.each(['exec', 'fuzz', 'coverage', 'profile', 'portable', 'de
 });
 
 it('starts a server for coverage with --port, and refuses a port that is in use', async () => {
-  const free = await findFreePort();
+  const free = await freePort();
   const { stdout, stderr } = await run(['coverage', '--port', `${free}`, ...runScript(free)], free);
   expect(stdout).toContain('reply 1');
   expect(stderr).toContain('1 other script ran');
@@ -89,7 +83,7 @@ it('starts a server for coverage with --port, and refuses a port that is in use'
 });
 
 it('says nothing if the tests pass, and leaves the default port to tests that start their own server', async () => {
-  const free = await findFreePort();
+  const free = await freePort();
   const listen = node(
     `await new Promise((done) => require('net').createServer().listen(${free}, '127.0.0.1', done))`,
   );

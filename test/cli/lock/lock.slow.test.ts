@@ -44,12 +44,13 @@ it('tidelock lock prints who holds the lock, gives the command its fencing token
 });
 
 it('passes SIGTERM on, and keeps the lock until the command has exited', async () => {
-  const code = `process.on('SIGTERM', () => { console.log('stopping'); setTimeout(() => process.exit(3), 1500) }); ${FOREVER}`;
+  const code = `process.on('SIGTERM', () => console.log('stopping')).on('SIGUSR2', () => process.exit(3)); ${FOREVER}`;
   const running = cli.start(lock('--label', 'deploy', ...node(code)));
   await running.waitForOutput(/started/);
   running.process.kill('SIGTERM');
   await running.waitForOutput(/stopping/);
   expect((await locks.inspect('job'))?.label).toBe('deploy');
+  running.process.kill('SIGUSR2');
   expect([(await running.waitForExit()).code, await locks.inspect('job')]).toEqual([3, undefined]);
 });
 

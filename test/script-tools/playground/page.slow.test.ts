@@ -174,11 +174,12 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
 
   it('restores the same state from a share link in a fresh browser profile', async () => {
     await page.fill('#data', 'SET n 1');
-    await write("local n = redis.call('INCR', 'n')\nreturn n");
+    const script = "local n = redis.call('INCR', 'n')\nreturn n";
+    await write(script);
     await page.getByText('(integer) 2').waitFor();
     await page.keyboard.press('F9');
     await page.getByText('Variables before line 2').waitFor();
-    await page.waitForURL(/#1\..{100}/);
+    await waitForLink({ script, step: 2 });
     const other = await (await browser.newContext()).newPage();
     await other.goto(page.url());
     await other.getByText('Variables before line 2').waitFor();
