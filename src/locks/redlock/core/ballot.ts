@@ -71,7 +71,7 @@ export class Ballot {
   /** The instances that granted `#token` before the reducer took over. */
   readonly #grantingInstances: number[] = [];
   #token = 0;
-  #hasLockEnded = false;
+  #isLockReleased = false;
   #round: Round | undefined;
 
   /** Starts the lease, so create the ballot before the first request is sent. */
@@ -103,11 +103,11 @@ export class Ballot {
     return elapsedMs(this.#lease.since, readClocks(this.#rules.settings.world));
   }
 
-  /** A round that was won becomes `lost` when its lock ends. */
+  /** A round that was won becomes `lost` when its lock is released. */
   get phase(): Round['phase'] {
     if (this.#round !== undefined) return this.#round.phase;
     if (!isQuorum(this.#rules.quorum, this.#grantingInstances.length)) return 'voting';
-    return this.#hasLockEnded ? 'lost' : 'won';
+    return this.#isLockReleased ? 'lost' : 'won';
   }
 
   /** The fencing token, or 0 until a quorum of instances has granted the lock. */
@@ -137,7 +137,7 @@ export class Ballot {
     const isEqualGrant =
       vote.kind === 'granted' &&
       (granted.length === 0 || (vote.token === this.#token && !granted.includes(instance)));
-    if (isEqualGrant && this.#round === undefined && !this.#hasLockEnded) {
+    if (isEqualGrant && this.#round === undefined && !this.#isLockReleased) {
       const isLast = this.phase === 'voting' && isQuorum(this.#rules.quorum, granted.length + 1);
       if (isLast) this.tookMs = this.elapsedMs;
       if (!isLast || this.tookMs < this.budgetMs) {
@@ -162,9 +162,9 @@ export class Ballot {
     return effects;
   }
 
-  /** Records that the lock of a won round has ended, so that grants that arrive from now on are released. */
-  onLockEnded(): void {
-    this.#hasLockEnded = true;
+  /** Records that the lock of a won round has been released, so that grants that arrive from now on are released too. */
+  onLockReleased(): void {
+    this.#isLockReleased = true;
     if (this.#round !== undefined) this.step({ kind: 'over' });
   }
 
@@ -219,7 +219,7 @@ export class Ballot {
     const vote: Vote = { kind: 'granted', token: this.#token };
     for (const instance of this.#grantingInstances)
       [round] = stepRound(round, { kind: 'vote', instance, vote, elapsedMs: 0 });
-    return this.#hasLockEnded ? stepRound(round, { kind: 'over' })[0] : round;
+    return this.#isLockReleased ? stepRound(round, { kind: 'over' })[0] : round;
   }
 
   #spareInstances(): readonly number[] {

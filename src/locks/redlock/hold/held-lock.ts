@@ -334,6 +334,7 @@ export class HeldLock implements TimedOperation, TurnHolder {
         releases.count++;
         this.#releasePromise = this.#releaseClaim(at);
       }
+      this.winningRound.onLockReleased();
       this.#end('released', [], at);
     }
     return this.#releasePromise;
@@ -398,7 +399,6 @@ export class HeldLock implements TimedOperation, TurnHolder {
     this.holder.deadline.expire();
     this.#maintainer?.stop();
     this.#context.sharedTimer.delete(this);
-    if (!this.isTransferred && this.#givenUpBy !== 'abandon') this.winningRound.onLockEnded();
     this.asyncContext.runInAsyncScope(() => {
       this.#notifier?.notify(ending);
       this.params.owner.onEnd(this, reason);

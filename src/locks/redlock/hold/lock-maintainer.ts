@@ -141,13 +141,13 @@ export class LockMaintainer implements WatchedLock {
     batchers.forEach((batcher, index) => {
       if (unanswered[index]! >= maxUnanswered) return;
       unanswered[index]!++;
-      batcher.send(request, (answer) => {
+      batcher.send(request, (answer, _instance, wasGrantDiscarded) => {
         const vote = parseExtensionVote(answer);
         unanswered[index] = 0;
         verdicts[index] = { instance: batcher.instance.name, ...vote };
         if (this.#watch)
           this.#watcher.onAnswer(this.#watch, index, vote.kind === 'down' ? undefined : graceEndIn(answer));
-        if (vote.kind === 'granted') this.#lock.onStoredAtInstance(index);
+        if (vote.kind === 'granted' || wasGrantDiscarded) this.#lock.onStoredAtInstance(index);
         // Until a quorum of instances reports that they no longer have the lock, no other client can acquire it.
         if (verdicts.filter(({ kind }) => kind === 'lost').length >= quorum.votes)
           this.#lock.markLost(verdicts);

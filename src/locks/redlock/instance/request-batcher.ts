@@ -17,7 +17,7 @@ import {
   layoutArgsOf,
 } from '../core/call-prefix.ts';
 import { type KeyLayout, restartRecordKey, SlotRecordKeys } from '../core/key.ts';
-import { parseAnswers } from '../core/reply.ts';
+import { hasKeyword, parseAnswers } from '../core/reply.ts';
 import type { ReplyTags } from '../core/reply-tag.ts';
 import type { CallArguments, Request } from '../core/request.ts';
 import { type CheckResult, RestartCheck, type RestartPolicy } from '../core/restart-check.ts';
@@ -443,7 +443,8 @@ function groupByScriptAndSlot(
 function markDiscardedGrants(batch: readonly QueuedRequest[], reply: unknown): void {
   const answers = parseAnswers(reply, batch.map(expectedAnswerOf)) ?? [];
   for (const [i, answer] of answers.entries())
-    if (parseVote(answer).kind === 'granted') batch[i]!.wasGrantDiscarded = true;
+    if (parseVote(answer).kind === 'granted' || hasKeyword(answer, 'extended'))
+      batch[i]!.wasGrantDiscarded = true;
 }
 
 function expectedAnswerOf({ request }: QueuedRequest): number {

@@ -108,8 +108,8 @@ export class ReadLockKind extends GroupKind {
       this.context.tokenHints.highest,
       place,
     );
-    this.#send(instances, request, (answer, instance) => {
-      if (parseVote(answer).kind === 'granted')
+    this.#send(instances, request, (answer, instance, wasGrantDiscarded) => {
+      if (parseVote(answer).kind === 'granted' || wasGrantDiscarded)
         passOn(this.context.batchers[instance], claim, RESERVATION_TTL_MS);
     });
     flushRequests(this.context);

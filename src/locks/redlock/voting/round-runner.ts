@@ -100,13 +100,7 @@ export class RoundRunner implements TimedOperation {
     // During a grace period, a server extends locks but grants none.
     if (this.#params.request.isAcquisition) this.#healthOf(instance).onVote(vote);
     this.#countVote(instance, vote, false);
-    if (
-      wasGrantDiscarded &&
-      isUnavailableVote(vote) &&
-      this.#params.request.isAcquisition &&
-      this.ballot.phase === 'lost'
-    )
-      this.pendingReleases.releaseLateGrant(instance);
+    if (wasGrantDiscarded && isUnavailableVote(vote)) this.#onDiscardedGrant(instance);
   };
 
   constructor(context: QuorumContext, params: RoundParams, ballot = new Ballot(context, params)) {
@@ -141,7 +135,7 @@ export class RoundRunner implements TimedOperation {
     return this.ballot.tookMs;
   }
 
-  /** Whether the round was won and its lock hasn't ended yet. */
+  /** Whether the round was won and its lock hasn't been released. */
   get isWon(): boolean {
     return this.ballot.phase === 'won';
   }
@@ -368,13 +362,13 @@ export class RoundRunner implements TimedOperation {
   }
 
   /**
-   * Called when the lock acquired in this round is no longer held. If an instance grants the lock after this call, that
-   * grant is released.
+   * Called when this round's lock is released, after which late grants are released too. An expired lock keeps them,
+   * because another process may have rebuilt it with the drop-in's `new Lock(…)`, and extended it.
    */
-  onLockEnded(): void {
+  onLockReleased(): void {
     // The lock has been used, so undoing its adoption would make the ticket valid again.
     if (this.#params.undo !== undefined) this.pendingReleases.undoRequest = undefined;
-    this.ballot.onLockEnded();
+    this.ballot.onLockReleased();
   }
 
   /** Releases a lock that this round has won, but that its caller won't use. */
@@ -385,7 +379,7 @@ export class RoundRunner implements TimedOperation {
       // Within a batch, the next request for this lock could be sent before the release.
       this.#context.batchers[instance]?.flush();
     }
-    this.onLockEnded();
+    this.onLockReleased();
   }
 
   #countVote(instance: number, vote: Vote, isRaise: boolean): void {
@@ -401,6 +395,13 @@ export class RoundRunner implements TimedOperation {
     if (this.#unansweredInstances?.delete(instance) !== true) return;
     if (this.#unansweredInstances.size === 0) this.#context.sharedTimer.delete(this);
     if (vote.kind !== 'held' && vote.kind !== 'granted') this.pendingReleases.releaseUnusedGrant(instance);
+  }
+
+  /** The grant isn't a vote, but must be released like one that came late. */
+  #onDiscardedGrant(instance: number): void {
+    this.#params.onGrant?.(instance);
+    if (this.#params.request.isAcquisition && this.ballot.phase === 'lost')
+      this.pendingReleases.releaseLateGrant(instance);
   }
 
   /** @param before the round's phase before the event that had these effects */

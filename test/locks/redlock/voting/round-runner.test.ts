@@ -92,11 +92,11 @@ describe('RoundRunner', () => {
     );
   });
 
-  it('releases a grant that arrives after the lock has ended, also on the fast path', async () => {
+  it('releases a grant that arrives after the lock has been released, also on the fast path', async () => {
     const { runner, answer } = await openRunner([0, 1, 2, 3]);
     for (const instance of [0, 1, 2]) await answer(instance, 'granted 7');
     expect([runner.isWon, runner.mayGrantLate]).toEqual([true, true]);
-    runner.onLockEnded();
+    runner.onLockReleased();
     expect(runner.isWon).toBe(false);
     await answer(3, 'granted 7');
     expect(runner.round.phase).toBe('lost');
