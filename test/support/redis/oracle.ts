@@ -53,6 +53,12 @@ export function versionOf(server: ServerName): string {
   return /v=([\d.]+)/.exec(output)?.[1] ?? '';
 }
 
+/**
+ * Arguments for a server whose AOF a test reads, or loads after killing it. With the default, `everysec`, Redis replies
+ * but postpones the write to the file while a background fsync is running.
+ */
+export const WRITE_AOF_BEFORE_REPLY = ['--appendfsync', 'no'] as const;
+
 /** Another process may take the port between our check and the server's bind. */
 const PORT_ATTEMPTS = 5;
 

@@ -13,7 +13,7 @@ import { createClient as createRedirectedClient } from '../../../../src/redis.ts
 import type { LockClient } from '../../../../src/redlock.ts';
 import { defineScript, type ScriptClient } from '../../../../src/scripts.ts';
 import { freePort } from '../../../support/redis/guarded-server.ts';
-import { oracleAvailable } from '../../../support/redis/oracle.ts';
+import { oracleAvailable, WRITE_AOF_BEFORE_REPLY } from '../../../support/redis/oracle.ts';
 import { RedisProcess } from '../../../support/redis/redis-process.ts';
 import { TcpProxy } from '../../../support/redis/tcp-proxy.ts';
 import { until } from '../../../support/until.ts';
@@ -204,7 +204,13 @@ async function restartRealSlowly(master: RedisProcess): Promise<() => Promise<vo
 }
 
 async function realServer(): Promise<{ server: FaultyServer; port: number; proxyPort: number }> {
-  const master = await RedisProcess.start(['--appendonly', 'yes', '--repl-diskless-sync-delay', '0']);
+  const master = await RedisProcess.start([
+    '--appendonly',
+    'yes',
+    ...WRITE_AOF_BEFORE_REPLY,
+    '--repl-diskless-sync-delay',
+    '0',
+  ]);
   const proxy = await TcpProxy.startForPort(master.port);
   let replica: RedisProcess | undefined;
   onTestFinished(async () => void (await Promise.all([master.stop(), replica?.stop(), proxy.close()])));

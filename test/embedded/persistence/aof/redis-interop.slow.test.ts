@@ -6,7 +6,12 @@ import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
 import { findOnPath } from '../../../support/installed.ts';
-import { oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
+import {
+  oracleAvailable,
+  RawConnection,
+  requireOracle,
+  WRITE_AOF_BEFORE_REPLY,
+} from '../../../support/redis/oracle.ts';
 import { fileCheckerFor, REFERENCE_COMPAT } from '../../../support/redis/reference-server.ts';
 import { until } from '../../../support/until.ts';
 import { everyValue } from '../value/every-value.ts';
@@ -14,7 +19,7 @@ import { everyValue } from '../value/every-value.ts';
 const LATER_MS = 32_503_680_000_000;
 const LIBRARY =
   "#!lua name=lib\nredis.register_function('double', function(keys, args) return args[1] * 2 end)";
-const SETTINGS = ['--appendonly', 'yes', '--enable-debug-command', 'yes'];
+const SETTINGS = ['--appendonly', 'yes', ...WRITE_AOF_BEFORE_REPLY, '--enable-debug-command', 'yes'];
 
 /**
  * Returns writes that cover every type, transactions, scripts, functions, databases and TTLs, using keys specific to

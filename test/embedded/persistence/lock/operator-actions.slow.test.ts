@@ -7,10 +7,11 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { buildCommandLine } from '../../../support/cli/command-line.ts';
 import { findOnPath } from '../../../support/installed.ts';
 import { freePort, startGuarded } from '../../../support/redis/guarded-server.ts';
+import { WRITE_AOF_BEFORE_REPLY } from '../../../support/redis/oracle.ts';
 import { RawConnection } from '../../../support/wire/raw-connection.ts';
 
 const PROGRAMS = {
-  'redis-server': async () => ['redis-server'],
+  'redis-server': async () => ['redis-server', ...WRITE_AOF_BEFORE_REPLY],
   tidelock: async () => [process.execPath, (await buildCommandLine()).path, 'serve'],
 };
 

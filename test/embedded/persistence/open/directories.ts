@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Engine, type OpenOptions } from '../../../../src/embedded/engine/engine.ts';
-import { RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
+import { RawConnection, requireOracle, WRITE_AOF_BEFORE_REPLY } from '../../../support/redis/oracle.ts';
 
 export const SNAPSHOT = 'dump.rdb';
 export const AOF = 'appendonlydir';
@@ -28,7 +28,9 @@ export const earlierTidelock: Server = async (dir, appendonly, requests) => {
 };
 
 export const redis: Server = async (dir, appendonly, requests) => {
-  const oracle = await requireOracle(['--appendonly', appendonly ? 'yes' : 'no'], { dir });
+  const oracle = await requireOracle(['--appendonly', appendonly ? 'yes' : 'no', ...WRITE_AOF_BEFORE_REPLY], {
+    dir,
+  });
   const connection = await RawConnection.connect(oracle.port);
   for (const request of split(requests)) await connection.call(...request);
   connection.close();
