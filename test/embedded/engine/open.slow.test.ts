@@ -106,7 +106,7 @@ describe('an engine with a data directory', () => {
 
   it('removes its exit listener, and many engines cause no listener leak warning', async () => {
     const before = [process.listenerCount('exit'), process.getMaxListeners()];
-    const warned = vi.spyOn(process, 'emitWarning');
+    using warned = vi.spyOn(process, 'emitWarning');
     const engines = await Promise.all(
       Array.from({ length: 20 }, (_, i) => Engine.open({ dir: join(dir, String(i)) })),
     );
