@@ -162,6 +162,7 @@ describe.skipIf(!oracleAvailable)('after a restart (needs redis-server)', () => 
     const id = (await master.info()).master_replid;
     // Suspends expiry, because a DEL after the snapshot would move the replica past it.
     await master.call('CLIENT', 'PAUSE', '60000', 'WRITE');
+    await waitUntilSynced(master, replica);
     await master.stop();
     await new Promise((resolve) => setTimeout(resolve, 300));
     await master.start(after);

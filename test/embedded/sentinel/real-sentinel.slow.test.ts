@@ -2,6 +2,7 @@
 import { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
+import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';
 import { askSentinel, fieldOf, MASTER_NAME, startSentinel } from '../../support/redis/redis-sentinel.ts';
 import { infoOf } from '../../support/replication/engines.ts';
@@ -16,8 +17,9 @@ const CORRECTION_MS = 80_000;
 it.skipIf(!oracleAvailable)(
   'redis-sentinel promotes a replica engine when the master engine fails (needs redis-server)',
   async () => {
-    const servers = [await startEngine(), await startEngine(), await startEngine()] as const;
-    const [master, ...replicas] = servers;
+    // Another test could be given an ephemeral port while the master is down.
+    const master = await startEngine({}, await freePort());
+    const replicas = [await startEngine(), await startEngine()];
     for (const { engine } of replicas) engine.call('REPLICAOF', '127.0.0.1', master.port);
     await until('the replicas to follow', () => infoOf(master.engine).connected_slaves === '2');
     const sentinels = await Promise.all([1, 2, 3].map(() => startSentinel(master.port, DOWN_AFTER_MS)));

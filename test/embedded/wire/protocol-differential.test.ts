@@ -54,7 +54,7 @@ function ours(input: string, restricted: boolean): Conversation {
  * If the connection should stay open, we half-close it, so that the server sends its remaining replies and closes too.
  */
 async function theirs(port: number, input: string, shouldClose: boolean): Promise<Conversation> {
-  const connection = await RawConnection.connect(port, 2000);
+  const connection = await RawConnection.connect(port);
   connection.send(input);
   if (!shouldClose) connection.end();
   const output = await connection.readUntilClosed();

@@ -16,10 +16,13 @@ const FAST_REPLICATION_ARGS = [
   'yes',
 ];
 
-export async function startEngine(options: EngineOptions = {}): Promise<{ engine: Engine; port: number }> {
+export async function startEngine(
+  options: EngineOptions = {},
+  wantedPort = 0,
+): Promise<{ engine: Engine; port: number }> {
   const engine = new Engine({ compat: REFERENCE_COMPAT, ...options });
   onTestFinished(() => engine.close());
-  const { port } = await engine.listen();
+  const { port } = await engine.listen(wantedPort);
   return { engine, port };
 }
 

@@ -8,6 +8,8 @@ import { encodeCall, FrameScanner } from './resp-frame.ts';
 /** A port on the loopback interface, or the path of a unix socket. */
 export type Target = number | string;
 
+const TIMEOUT_MS = 30_000;
+
 interface Waiter {
   readonly tryRead: () => string | undefined;
   readonly timer: NodeJS.Timeout;
@@ -28,15 +30,15 @@ export class RawConnection {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Connects; `timeoutMs` (default 30,000) bounds the connecting and every later wait. */
-  static connect(target: Target, timeoutMs = 30_000): Promise<RawConnection> {
+  /** Connects; `timeoutMs` (default 30,000) bounds every wait after that. */
+  static connect(target: Target, timeoutMs = TIMEOUT_MS): Promise<RawConnection> {
     const socket = typeof target === 'number' ? connect(target, '127.0.0.1') : connect(target);
     const connection = new RawConnection(socket, timeoutMs);
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         socket.destroy();
-        reject(new Error(`no connection to ${target} within ${timeoutMs} ms`));
-      }, timeoutMs);
+        reject(new Error(`no connection to ${target} within ${TIMEOUT_MS} ms`));
+      }, TIMEOUT_MS);
       socket.once('connect', () => {
         clearTimeout(timer);
         socket.off('error', reject);

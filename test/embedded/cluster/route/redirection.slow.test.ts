@@ -216,7 +216,9 @@ async function portsOf({ servers }: RedisCluster): Promise<readonly number[]> {
   const masters = servers.slice(0, 3);
   const replicas = masters.map(async (master) => {
     const id = /[0-9a-f]{40}/.exec(await master.call('CLUSTER', 'MYID'))?.[0] ?? '';
-    return Number(/:(\d+)@/.exec(await master.call('CLUSTER', 'REPLICAS', id))?.[1]);
+    const readPort = async () => Number(/:(\d+)@/.exec(await master.call('CLUSTER', 'REPLICAS', id))?.[1]);
+    await until('the master to hear of its replica', async () => (await readPort()) > 0);
+    return readPort();
   });
   return [...masters.map(({ port }) => port), ...(await Promise.all(replicas))];
 }

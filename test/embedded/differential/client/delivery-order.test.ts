@@ -35,6 +35,7 @@ const NOTIFICATIONS: Readonly<Record<string, Notification>> = {
 async function orderAt({ port, engine }: CallTarget, notification: Notification): Promise<readonly string[]> {
   const options = engine === undefined ? { port: port ?? 0 } : engine.ioredis();
   const [actor, other] = [new Redis(options), new Redis(options)];
+  await Promise.all([actor.ping(), other.ping()]);
   const order: string[] = [];
   const [heard, act] = await notification(actor, other);
   // The OS reports a socket that was just read before other sockets.

@@ -138,10 +138,8 @@ describe.skipIf(!oracleAvailable)(
       ])
         await theirs.call(...request.split(' '));
       await expect
-        .poll(
-          () =>
-            theirs.call('DEBUG', 'SLEEP', '0.012').then(() => theirs.call('LATENCY', 'HISTORY', 'command')),
-          { timeout: 5000 },
+        .poll(() =>
+          theirs.call('DEBUG', 'SLEEP', '0.012').then(() => theirs.call('LATENCY', 'HISTORY', 'command')),
         )
         .toMatch(/^\*3/);
       // On a busy machine, the following requests would also be sampled.

@@ -145,8 +145,9 @@ describe('an AOF base file without an RDB preamble', () => {
     for (const question of STATE_QUERIES) found.push(await theirs.call(...question));
     expect(found).toEqual(expected);
     await theirs.call('BGREWRITEAOF');
+    // Redis counts a rewrite as soon as it starts.
     const isWritten = async (): Promise<boolean> =>
-      /aof_rewrites:1/.test(await theirs.call('INFO', 'persistence'));
+      /aof_rewrite_in_progress:0.*aof_rewrites:1/s.test(await theirs.call('INFO', 'persistence'));
     await until('its base', isWritten);
     theirs.close();
     await oracle.stop({ keepsDir: true });
