@@ -4,6 +4,7 @@
  */
 import { join, resolve } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
+import { removeGuard } from '../../../base/fence/fenced-script.ts';
 import type { ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
 import type { ExpandedScript } from '../../../embedded/scripting/include/expanded-script.ts';
 import {
@@ -70,7 +71,7 @@ export class CallSources {
     // Included files come before a Lua file's own code, so the last line belongs to the main file.
     const own = scripts[0] === undefined ? origins.at(-1)?.file : join(this.#root, scripts[0].file);
     return {
-      text: source,
+      text: removeGuard(source),
       origins,
       label: isOutsideProject ? `${unknown} (${previewScript(source)})` : `${own}`,
       includedFiles: new Set(files.map(({ path }) => path)),

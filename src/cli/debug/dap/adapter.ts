@@ -15,7 +15,6 @@ import {
 } from '../../../embedded/scripting/debugger/navigator.ts';
 import { mapErrorLines } from '../../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../../embedded/scripting/shebang.ts';
-import { formatReply } from '../../../embedded/wire/format-reply.ts';
 import { readNamedScript } from '../../../script-tools/project/named-script.ts';
 import { runTests } from '../../exec/test-run.ts';
 import type { DebuggerFrontEnd } from '../application/call-sessions.ts';
@@ -23,6 +22,7 @@ import { runDebugged } from '../application/debug-application.ts';
 import { Breakpoints, type ScriptWithSource } from '../target/breakpoints.ts';
 import { realPath } from '../target/code-line.ts';
 import { stepForward } from '../target/move-forward.ts';
+import { describeScriptReply } from '../target/script-reply.ts';
 import { openTarget, type StartedScript } from '../target/target.ts';
 import type { SessionEndReason } from '../terminal/prompt-loop.ts';
 import { describeCall } from '../terminal/view.ts';
@@ -404,7 +404,7 @@ export class Adapter {
     const { reply = null } = script;
     const isFinal = this.#hasScriptFinished || configuration.noDebug === true;
     if (!this.#hasScriptFinished) {
-      this.#print(`The script returned: ${formatReply(reply, { raw: false }).trimEnd()}`);
+      this.#print(describeScriptReply(reply));
       if (reply instanceof ErrorReply)
         for (const line of mapErrorLines(reply.text, expanded)) this.#print(fromText(line));
     }

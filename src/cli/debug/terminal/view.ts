@@ -23,8 +23,8 @@ import {
   mapErrorLines,
   originOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
-import { formatReply } from '../../../embedded/wire/format-reply.ts';
 import { isJavaScriptFile } from '../../../script-tools/project/embedded/script-selector.ts';
+import { describeScriptReply } from '../target/script-reply.ts';
 
 /** Lines shown before and after the current one. */
 const CONTEXT_LINES = 2;
@@ -103,7 +103,7 @@ export class View {
   }
 
   printReply(reply: Reply): void {
-    this.print(`The script returned: ${formatReply(reply, { raw: false }).trimEnd()}`);
+    this.print(describeScriptReply(reply));
     const isError = reply instanceof ErrorReply;
     if (isError)
       for (const line of mapErrorLines(reply.text, this.expandedScript)) this.print(fromText(line), 'quiet');

@@ -6,6 +6,7 @@
  *
  * A position in the run is a step number. Every line that starts executing is one step, counted from 1.
  */
+import { hasTail } from '../../../base/fence/fenced-script.ts';
 import type { Reply } from '../../../base/reply.ts';
 import type { ScriptRunOptions } from '../../../base/script-call.ts';
 import { LuaError, type LuaRun, type LuaVm, withValkeyTables } from '../../../vm/index.ts';
@@ -68,6 +69,8 @@ const NO_TIME_SLICING: ScriptRunOptions = { maySuspend: false };
 
 export class Debuggee {
   readonly #program: Program;
+  /** Whether the main function is a fence's, which calls the user's script. Its lines aren't steps. */
+  readonly #isFenced: boolean;
   readonly #callRecorder: CallRecorder;
   readonly #listener: DebugListener;
   readonly #userActionRunOptions: ScriptRunOptions;
@@ -98,6 +101,7 @@ export class Debuggee {
   /** @param limitMs time limit for code that the user enters at a pause */
   constructor(program: Program, data: DebugDataset, debugListener: DebugListener, limitMs: number) {
     this.#program = program;
+    this.#isFenced = hasTail(program.source);
     this.#userActionRunOptions = { maySuspend: false, limits: { timeoutMs: limitMs } };
     this.#listener = debugListener;
     this.#activeListener = debugListener;
@@ -314,6 +318,7 @@ export class Debuggee {
     this.#mainProto ??= call.proto;
     if (this.#activeRun === undefined || this.#hasScriptFailed) return false;
     if (this.#pausedAt !== undefined) return this.#runPendingAction();
+    if (this.#isFenced && call.proto.lineDefined === 0 && call.caller === undefined) return false;
     this.#wasJustResumed = false;
     const step = ++this.#currentStep;
     this.#callRecorder.position = { step, line };

@@ -248,6 +248,29 @@ await engine.close();
   expect(stdout).toContain('The script returned: "1"');
 });
 
+it('steps through a script behind a fence, and skips a call that the fence rejects', async () => {
+  write(
+    'fenced.mjs',
+    `import { readFileSync } from 'node:fs';
+import { Engine } from '${dirname(tidelock.path)}/index.js';
+import { redisFence } from '${dirname(tidelock.path)}/redlock.js';
+const engine = new Engine();
+const fence = redisFence(engine);
+const take = (token) => fence.eval({ resources: ['a'], token }, readFileSync('lua/take.lua'), ['set'], ['x']);
+engine.call('SADD', 'set', 'ann');
+await fence.enter({ resources: ['a'], token: 7 });
+console.log(await take(6).catch(({ name }) => name), await take(7), engine.call('SCARD', 'set'));
+`,
+  );
+  const typed = ['next', 'back', 'next', 'next', 'continue'];
+  const { stdout } = await debug([process.execPath, 'fenced.mjs'], typed).waitForExit();
+  const steps = ['lua/take.lua:2, step 1', 'lua/take.lua:3, step 2'];
+  expect(stdout.match(/\S+, step \d+/g)).toEqual([...steps, ...steps]);
+  expect(stdout).not.toContain('tidelock fence');
+  expect(stdout).toContain('The script returned: 1) "ann"\n2) "x"\n');
+  expect(stdout).toContain("StaleToken [ 'ann', 'x' ] 0\n");
+});
+
 it('stops the program on quit', async () => {
   const { code, stdout } = await debug(VITEST, ['quit']).waitForExit();
   expect(stdout).not.toMatch(/ok 1/);
