@@ -35,6 +35,7 @@ import { Outage } from './wait/outage.ts';
 import { passOn } from './wait/pass-on.ts';
 import { inboxChannelOf } from './wait/queue-entry.ts';
 import { ReleaseFeed } from './wait/release-feed.ts';
+import { UnreleasedLocks } from './wait/unreleased-locks.ts';
 
 /** The result of `tryUsing` and `runOnce`: whether the callback ran, and if so, what it returned. */
 export type Outcome<T> = { readonly ran: true; readonly value: T } | { readonly ran: false };
@@ -55,6 +56,7 @@ export class QuorumLocks {
   readonly shutdown: Shutdown;
   readonly #services: SharedServices;
   readonly #lockKinds = new LockKinds();
+  readonly #unreleasedLocks = new UnreleasedLocks();
   readonly #heldLockOwner: HeldLockOwner;
   #reconnectedAtMs = Number.NEGATIVE_INFINITY;
   #reentrantLocks: ReentrantLocks | undefined;
@@ -414,6 +416,7 @@ export class QuorumLocks {
     const { turn } = held.params;
     this.shutdown.onLockEnded(held);
     this.work.removeLock(held);
+    if (held.winningRound.isWon) this.#unreleasedLocks.add(held.claim.resources[0]!.lock, held.value);
     // The instances that were too slow to be part of the quorum have replied by now, and may need recovery.
     this.#startInstanceRecovery(held.winningRound);
     // If waiters in other processes must go first, `onReleasePublished` ends the turn instead.
@@ -438,6 +441,7 @@ export class QuorumLocks {
     const value = parseHandOver(message)?.value;
     // A caller that holds one permit may have been granted another under the same value.
     if (value === undefined || this.findHeld(value)?.claim.resources[0]?.lock === keys.lock) return;
+    if (this.#unreleasedLocks.mayContain(keys.lock, value)) return;
     passOn(this.context.batchers[instance], { resources: [keys], value }, this.context.settings.ttlMs);
   }
 

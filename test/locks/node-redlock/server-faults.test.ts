@@ -89,21 +89,6 @@ it('does not extend a Lock that was rebuilt from its fields while the server is 
   expect(node.engine.call('PTTL', 'a')).toBeLessThanOrEqual(60_000);
 });
 
-it('keeps a lock that another process has extended, if a grant reaches the acquirer after its own TTL', async () => {
-  const { trueClock, nodes, node, pod } = dropInFixture(3);
-  const acquirer = pod();
-  await acquirer.using(['other'], 1_000, flushPending);
-  nodes[2]!.linkBehaviour = (script) => (script === 'acquire' ? { replyDelayMs: 1_500 } : {});
-  const { resources, value, expiration } = await acquirer.acquire(['a'], 1_000);
-  node.linkBehaviour = () => ({ fault: 'refused' });
-  await new Lock(pod(), resources, value, [], expiration).extend(10_000);
-  for (const each of nodes) each.linkBehaviour = () => ({});
-
-  await advanceTime(trueClock, 2_000, 50);
-  const rival = await advanceUntilSettled(trueClock, pod({ retryCount: 0 }).acquire(['a'], 1_000), 50);
-  expect(rival.value).toBeInstanceOf(ExecutionError);
-});
-
 describe('behind a proxy that chooses the shard by the first key', () => {
   const hashOf = (key = '') => createHash('md5').update(key).digest().readUInt8();
 

@@ -1,4 +1,5 @@
 /** Processes that use tidelock/node-redlock, on engines with a manual clock. */
+import type { Instance } from '../../../src/client/instance.ts';
 import type { Settings } from '../../../src/locks/node-redlock/settings.ts';
 import Redlock from '../../../src/node-redlock.ts';
 import { quorumFixture } from './quorum.ts';
@@ -6,9 +7,9 @@ import { quorumFixture } from './quorum.ts';
 export function dropInFixture(count = 1) {
   const { trueClock, nodes } = quorumFixture(count);
   /** Each process has clients of its own. */
-  const pod = (settings: Settings = {}) =>
+  const pod = (settings: Settings = {}, wrap = (instance: Instance) => instance) =>
     new Redlock(
-      nodes.map(({ instance }) => ({ ...instance, [Symbol.for('tidelock.world')]: trueClock })),
+      nodes.map(({ instance }) => ({ ...wrap(instance), [Symbol.for('tidelock.world')]: trueClock })),
       settings,
     );
   const everywhere = (...command: [string, ...string[]]) =>

@@ -42,6 +42,11 @@ export function createValuePattern(): RegExp {
   return new RegExp(String.raw`[0-9a-f]{${2 * CLIENT_ID_BYTES}}-p?\d+(?:[~@][^\s|"\\]*)?`, 'g');
 }
 
+/** Returns the number in one of this client's values. A later attempt has a larger one. */
+export function sequenceNumberOf(value: string): number {
+  return Number(/-p?(\d+)/.exec(value)?.[1]);
+}
+
 /** Returns a lock value without its label. */
 export function nameOf(value: string): string {
   const labelAt = value.indexOf('@');

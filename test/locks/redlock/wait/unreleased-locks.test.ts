@@ -1,0 +1,40 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { ManualWorld } from '../../../../src/base/world.ts';
+import { LockValues, markPermitValue } from '../../../../src/locks/redlock/core/lock-value.ts';
+import { UnreleasedLocks } from '../../../../src/locks/redlock/wait/unreleased-locks.ts';
+import { advanceTime, serviceFixture, withDelayedMessages } from '../../../support/redlock/quorum.ts';
+
+it('keeps every copy of a transferred lock when a hand-over message arrives late', async () => {
+  const { trueClock, nodes, pod } = serviceFixture(3);
+  const locks = pod({ spareAfterMs: 0 }, (instance) =>
+    instance === nodes[2]?.instance ? withDelayedMessages(instance, trueClock, () => 200) : instance,
+  );
+  const first = await pod({ spareAfterMs: 0 }).acquire('a');
+  const waiting = locks.acquire('a');
+  await advanceTime(trueClock, 50, 10);
+  await first.release();
+  await advanceTime(trueClock, 50, 10);
+  await (await waiting).transfer();
+  await advanceTime(trueClock, 300, 50);
+  expect(nodes.map((node) => node.holder('a') !== null)).toEqual([true, true, true]);
+});
+
+it('reports every added lock, and others only if they are older than an evicted one', () => {
+  const capacity = 4;
+  const source = new LockValues(new ManualWorld(), 'host-7:1');
+  const values = Array.from({ length: 12 }, (_, i) =>
+    i % 2 ? markPermitValue(source.next('job-9')) : source.next(''),
+  );
+  fc.assert(
+    fc.property(fc.shuffledSubarray([...values.keys()]), (added) => {
+      const locks = new UnreleasedLocks(capacity);
+      for (const i of added) locks.add('a', values[i]!);
+      const newestEvicted = Math.max(...added.slice(0, -capacity));
+      for (const [i, value] of values.entries()) {
+        expect(locks.mayContain('a', value)).toBe(added.includes(i) || i <= newestEvicted);
+        expect(locks.mayContain('b', value)).toBe(i <= newestEvicted);
+      }
+    }),
+  );
+});
