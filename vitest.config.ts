@@ -19,6 +19,8 @@ const BUILD_FIRST = 'test/support/cli/build-first.mjs';
  * process for its callers', so a client that another test has left reconnecting would change its searches.
  */
 const RACE = ['test/test-tools/race'];
+/** These count all timers and clock reads in the process, so they also get their own worker. */
+const CLOCK = ['test/test-tools/testing/clock'];
 
 /** Each worker loads the whole package, so more than these few save little time. */
 const MAX_WORKERS = 8;
@@ -79,7 +81,7 @@ export default defineConfig(({ mode }) => {
     test: {
       projects: isComparing
         ? [project('compare', COMPARING)]
-        : [project('general', ['test'], RACE), project('race', RACE)],
+        : [project('general', ['test'], [...RACE, ...CLOCK]), project('clock', CLOCK), project('race', RACE)],
       sequence: { sequencer: LabLastSequencer },
       globalSetup:
         { slow: [BUILD_FIRST], coverage: [BUILD_FIRST, 'test/support/source/coverage-setup.mjs'] }[mode] ??
