@@ -137,6 +137,8 @@ describe.skipIf(!oracleAvailable)('wrapped clients (needs redis-server)', () => 
       const held = await createRival(endpoint, prefix, options).acquire('job');
       const waiting = createLocks(wrap(client), options).using('job', () => next.keys('*lock:{job}'));
       await expect.poll(() => hasSubscriber(old)).toBe(true);
+      // If the replica were promoted without the lock, the waiter would get it before the release.
+      await expect.poll(() => next.keys('*lock:{job}')).toHaveLength(1);
       await expect
         .poll(() => askSentinel(sentinelPort, 'SENTINEL', 'FAILOVER', MASTER_NAME))
         .toContain('+OK');

@@ -27,10 +27,12 @@ describe('Redlock', () => {
     await node.connect();
     const locks = new Redlock([a, five, six, node, ({ source }, keys, args) => e.eval(source, keys, args)]);
     try {
+      const startMs = performance.now();
       const lock = await locks.acquire('orders:42', { ttlMs: 5_000 });
-      expect(lock.remainingMs).toBeGreaterThan(4_000);
+      expect(lock.remainingMs + (performance.now() - startMs)).toBeGreaterThan(4_900);
       expect(await locks.tryAcquire('orders:42')).toBeUndefined();
-      expect(await lock.extend()).toBeGreaterThan(4_000);
+      const extendedAtMs = performance.now();
+      expect((await lock.extend()) + (performance.now() - extendedAtMs)).toBeGreaterThan(4_900);
       const waiting = locks.acquire('orders:42');
       expect((await lock.release()).wasHeld).toBe(true);
       const next = await waiting;

@@ -127,10 +127,11 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
   });
 
   it("replies to a second caller with the holder's remaining TTL and the fencing counter", async () => {
+    const startMs = performance.now();
     await locks.acquire('a', 'me');
     const [kind, ttlMs, counter] = (await locks.acquire('a', 'you')) as [string, number, number];
     expect([kind, counter]).toEqual(['held', 101]);
-    expect(ttlMs).toBeGreaterThan(9_000);
+    expect(ttlMs + (performance.now() - startMs)).toBeGreaterThan(9_800);
     await call('PERSIST', 'lock:{a}');
     expect(await locks.acquire('a', 'you')).toEqual(['held', -1, 101]);
   });

@@ -235,11 +235,13 @@ describe.runIf(oracleAvailable)('redisFence on redis-server', () => {
         highest: undefined,
         reason: 'not-entered',
       });
+      const startMs = performance.now();
       const nine = { resources: ['{a}2'], token: 9 };
       await expect(fence.eval(nine, "return redis.call('NO')", [])).rejects.toThrow(
         /Unknown (Redis )?command/,
       );
-      expect(await client.call('PTTL', 'fence::{a}2')).toBeGreaterThan(59_000);
+      const ttlMs = Number(await client.call('PTTL', 'fence::{a}2'));
+      expect(ttlMs + (performance.now() - startMs)).toBeGreaterThan(59_800);
     }
   });
 });

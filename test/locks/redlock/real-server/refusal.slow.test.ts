@@ -38,8 +38,8 @@ function coalesceWrites(stream: Redis['stream']): void {
   };
 }
 
-/** Enough keys that loading takes a while with `key-load-delay`, but few enough for a quick test. */
-const KEYS_TO_LOAD = '1500';
+/** Loading takes a minute with `key-load-delay`, so it outlasts the test, which then kills the server. */
+const KEYS_TO_LOAD = '60000';
 const DELAY_OF_A_KEY_US = '1000';
 
 const FAULTY_SERVERS: readonly (readonly [string, (cleanups: Cleanups) => Promise<FaultyServer>, RegExp])[] =

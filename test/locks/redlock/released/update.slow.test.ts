@@ -42,7 +42,8 @@ describe.each(Object.entries(RELEASES))('locks of version %s', (_, { Redlock: Ol
     /** Starts another process of a version, with its own connections. */
     function start(Version: Version, options: RedlockOptions = {}): Locks {
       const clients = places.map(({ port }) => new Redis(port, '127.0.0.1').on('error', () => {}));
-      const locks = new Version(clients, { waitMs: 2_000, ...options });
+      // Version 0.1 gives up on a reply at the instance timeout, which is only 200 ms by default.
+      const locks = new Version(clients, { waitMs: 2_000, instanceTimeoutMs: 5_000, ...options });
       ends.push(async () => {
         await locks.close();
         for (const client of clients) client.disconnect();
