@@ -87,11 +87,9 @@ function runSort(ctx: Context, argv: Argv, mayStore: boolean): Reply {
 
 /**
  * BY and GET read keys that the ACL check has not seen, so only users who may read all keys can use them.
- * @throws ErrorReply in cluster mode, or if the user lacks that permission
+ * @throws ErrorReply if the user lacks that permission
  */
 function checkPatternAccess({ server, session }: Context, argv: Argv, option: string): void {
-  if (server.cluster !== undefined)
-    throw new ErrorReply(`ERR ${option} option of SORT denied in cluster mode.`);
   const command = server.commands.findByOriginalName(argv[0]);
   const mayRead = session.user?.selectors.some(
     (selector) => selector.mayReadAllKeys && command !== undefined && selector.commands.has(command, argv),

@@ -5,6 +5,7 @@ import { Cluster } from '../../../../src/embedded/topology/cluster.ts';
 import { ClusterConnections, compareClusters } from '../../../support/cluster/two-clusters.ts';
 import { freePort } from '../../../support/redis/guarded-server.ts';
 import { isInstalled, type Oracle, requireOracle, type ServerName } from '../../../support/redis/oracle.ts';
+import { until } from '../../../support/until.ts';
 
 /** This node owns the slots of b and c, but not the slot of a. */
 const SLOTS = ['0', '8500'];
@@ -41,6 +42,7 @@ const REQUESTS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     script("redis.call('MGET', 'b', 'c')", 'b'),
     script("redis.pcall('RENAME', 'b', 'a')"),
     script("redis.call('SORT', 'b', 'BY', 'w_*')", 'b'),
+    script("redis.call('SORT', 'b', 'BY', '{b}w_*')", 'b'),
     script("redis.call('COPY', 'b', '{b}2', 'DB', '1')", 'b'),
     script("redis.call('SELECT', '1')"),
     ['EVAL', "#!lua\nreturn { redis.call('GET', 'b'), redis.call('GET', 'c') }", '0'],
@@ -53,10 +55,11 @@ const SERVERS: readonly (readonly [CompatServer, ServerName])[] = [
   ['valkey-8.1', 'valkey-server'],
 ];
 
+// A new redis-server node replies CLUSTERDOWN for two seconds, so the servers wait concurrently.
 for (const [compat, server] of SERVERS)
-  describe.skipIf(!isInstalled(server))(
-    `a node that owns half of the slots replies like ${compat} (needs ${server})`,
-    () => {
+  describe
+    .skipIf(!isInstalled(server))
+    .concurrent(`a node that owns half of the slots replies like ${compat} (needs ${server})`, () => {
       let oracle: Oracle;
       let cluster: Cluster;
       let ours: ClusterConnections;
@@ -64,12 +67,18 @@ for (const [compat, server] of SERVERS)
 
       beforeAll(async () => {
         const settings = ['--cluster-enabled', 'yes', '--cluster-port', String(await freePort())];
-        oracle = await requireOracle([...settings, '--cluster-require-full-coverage', 'no'], { server });
+        oracle = await requireOracle(settings, { server });
         cluster = await Cluster.start({ masters: 0, compat });
         const { port } = await cluster.addNode();
         theirs = await ClusterConnections.connect([oracle.port]);
         ours = await ClusterConnections.connect([port]);
-        for (const side of [theirs, ours]) await side.call([0, 'CLUSTER', 'ADDSLOTSRANGE', ...SLOTS]);
+        for (const side of [ours, theirs]) {
+          await side.call([0, 'CONFIG', 'SET', 'cluster-require-full-coverage', 'no']);
+          await side.call([0, 'CLUSTER', 'ADDSLOTSRANGE', ...SLOTS]);
+          await until('the node to serve its slots', async () =>
+            (await side.call([0, 'CLUSTER', 'INFO'])).includes('cluster_state:ok'),
+          );
+        }
       });
 
       afterAll(async () => {
@@ -85,5 +94,4 @@ for (const [compat, server] of SERVERS)
           requests.map((args) => [0, ...args]),
         );
       });
-    },
-  );
+    });
