@@ -25,20 +25,14 @@ async function serve(
   return { engine, port, dial };
 }
 
-/** Yields to the event loop until the server has noticed what a socket did. */
-async function until(holds: () => boolean): Promise<void> {
-  for (let turn = 0; turn < 2000 && !holds(); turn++) await new Promise((resolve) => setImmediate(resolve));
-  expect(holds()).toBe(true);
-}
-
 describe('client connections', () => {
   it('a blocked client that disconnects is removed from the wait queue', async () => {
     const { engine, dial } = await serve();
     const waiting = await dial();
     waiting.send('BLPOP jobs 0\r\n');
-    await until(() => engine.core.waiting.size === 1);
+    await expect.poll(() => engine.core.waiting.size, { interval: 1 }).toBe(1);
     waiting.close();
-    await until(() => engine.core.waiting.size === 0);
+    await expect.poll(() => engine.core.waiting.size, { interval: 1 }).toBe(0);
     engine.call('RPUSH', 'jobs', 'kept');
     expect(engine.call('LRANGE', 'jobs', 0, -1)).toEqual(['kept']);
   });
@@ -50,7 +44,7 @@ describe('client connections', () => {
       const [waiting, listening] = [await dial(), await dial()];
       await listening.call('SUBSCRIBE', 'news');
       waiting.send('BLPOP jobs 0\r\n');
-      await until(() => engine.core.waiting.size === 1);
+      await expect.poll(() => engine.core.waiting.size, { interval: 1 }).toBe(1);
       waiting.close();
       listening.close();
       const requests = ['RPUSH jobs kept', 'PUBLISH news x', 'DEL jobs'].map((line) => line.split(' '));
@@ -88,7 +82,7 @@ describe('client connections', () => {
     await client.call('WATCH', 'key');
     await client.call('SUBSCRIBE', 'news');
     client.close();
-    await until(() => engine.core.clients.sessions.size === 0);
+    await expect.poll(() => engine.core.clients.sessions.size, { interval: 1 }).toBe(0);
     expect(engine.call('PUBSUB', 'CHANNELS')).toEqual([]);
     expect(engine.call('PUBLISH', 'news', 'x')).toBe(0);
   });
@@ -130,7 +124,7 @@ describe('client connections', () => {
     await idle.call('PING');
     await listening.call('SUBSCRIBE', 'news');
     waiting.send('BLPOP jobs 0\r\n');
-    await until(() => engine.core.waiting.size === 1);
+    await expect.poll(() => engine.core.waiting.size, { interval: 1 }).toBe(1);
     engine.clock.advance(9_000);
     await busy.call('PING');
     engine.clock.advance(2_000);
@@ -178,7 +172,7 @@ describe('client connections', () => {
     const [killer, victim] = [await dial(), await dial()];
     const id = (await victim.call('CLIENT', 'ID')).slice(1, -2);
     victim.send('BLPOP jobs 0\r\n');
-    await until(() => engine.core.waiting.size === 1);
+    await expect.poll(() => engine.core.waiting.size, { interval: 1 }).toBe(1);
     expect(await killer.call('CLIENT', 'KILL', 'ID', id)).toBe(':1\r\n');
     expect(await victim.readUntilClosed()).toBe('');
     expect(engine.core.waiting.size).toBe(0);

@@ -203,11 +203,10 @@ describe('the server', () => {
 
   it('counts clients delayed by CLIENT PAUSE as blocked_clients', async () => {
     const { engine, port } = await serve();
-    const [held, other] = [await dial(port), await dial(port)];
+    const held = await dial(port);
     engine.call('CLIENT', 'PAUSE', 60_000, 'WRITE');
     held.send('SET key value\r\n');
-    for (let i = 0; i < 5; i++) await other.call('PING');
-    expect(engine.call('INFO', 'clients')).toContain('blocked_clients:1');
+    await expect.poll(() => engine.call('INFO', 'clients')).toContain('blocked_clients:1');
     engine.call('CLIENT', 'UNPAUSE');
     expect(await held.read()).toBe('+OK\r\n');
   });

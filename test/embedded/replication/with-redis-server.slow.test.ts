@@ -102,7 +102,8 @@ describe.skipIf(!oracleAvailable)('replication between tidelock and redis-server
       client.close();
       return info.connected_clients;
     };
-    expect(await counts(shown.port)).toBe(await counts(redis.port));
+    // redis-server may not have noticed yet that an earlier connection has closed.
+    await expect.poll(() => counts(redis.port)).toBe(await counts(shown.port));
     expect(engine.call('CLIENT', 'KILL', 'TYPE', 'master')).toBe(1);
     await until('the engine to follow again', () => list('master') !== '');
     await waitUntilInSync(engine, redis);

@@ -111,12 +111,9 @@ class BlockingComparison {
     const waiting = [...this.#peers.values()].filter(
       ({ engineConnection }) => engineConnection.session.isWaiting,
     ).length;
-    let seen = '';
-    for (let attempt = 0; attempt < 200; attempt++) {
-      seen = /blocked_clients:(\d+)/.exec(await this.#control.call('INFO', 'clients'))?.[1] ?? '';
-      if (seen === String(waiting)) return;
-    }
-    throw new Error(`blocked clients differ: ${waiting} in tidelock, ${seen} in redis-server`);
+    await expect
+      .poll(() => this.#control.call('INFO', 'clients'), { interval: 1 })
+      .toContain(`blocked_clients:${waiting}\r\n`);
   }
 }
 

@@ -100,7 +100,8 @@ async function compareAll(
 ): Promise<void> {
   const engine = new Engine({ compat });
   const ours = new EngineConnection(engine);
-  await theirs.call('FLUSHALL');
+  // The server may not have noticed yet that the previous test's connection has closed.
+  await theirs.pipeline([['CLIENT', 'KILL', 'TYPE', 'normal'], ['FLUSHALL']]);
   if (resp === 3) {
     await theirs.call('HELLO', '3');
     ours.call(['HELLO', '3']);

@@ -14,6 +14,8 @@ export type ConnectionRequest = readonly [connection: string, request: string];
 
 /** How long to wait at the end for an unexpected reply, in ms. */
 const QUIET_MS = 20;
+/** The connection that prepares and observes the server. */
+const CONTROL = '';
 
 interface ConnectionPair {
   readonly engineConnection: EngineConnection;
@@ -34,7 +36,7 @@ export async function expectSameOnBothServers(
   const pairs = new Map<string, ConnectionPair>();
   const startMs = performance.now();
   try {
-    for (const [name, request] of [['', 'FLUSHALL'] as const, ...moves]) {
+    for (const [name, request] of [[CONTROL, 'FLUSHALL'] as const, ...moves]) {
       const mover = pairs.get(name) ?? (await connect(engine, oracle, pairs, name));
       const argv = request.split(' ');
       const reply = mover.engineConnection.call(argv);
@@ -50,7 +52,7 @@ export async function expectSameOnBothServers(
         expect(`${other}: ${frame}`, `after ${request}`).toBe(
           `${other}: ${await pair.redisConnection.read(request)}`,
         );
-      if (mover.waits) await waitUntilProcessed(pairs);
+      if (mover.waits) await waitUntilBlocked(pairs);
     }
     for (const [name, pair] of pairs) await expectSilence(name, pair);
   } finally {
@@ -84,13 +86,12 @@ function takeReceived(
   return frames.map((frame) => ({ pair, other, frame }));
 }
 
-/**
- * The server may read two sockets in any order. A round trip on another connection shows that it has processed our
- * request.
- */
-async function waitUntilProcessed(pairs: Map<string, ConnectionPair>): Promise<void> {
-  const free = [...pairs.values()].find((pair) => !pair.waits);
-  for (let i = 0; i < 2; i++) await free?.redisConnection.call('PING');
+/** Waits until redis-server has blocked as many clients as our engine, because it may read two sockets in any order. */
+async function waitUntilBlocked(pairs: Map<string, ConnectionPair>): Promise<void> {
+  const count = [...pairs.values()].filter(({ waits }) => waits).length;
+  await expect
+    .poll(() => pairs.get(CONTROL)?.redisConnection.call('INFO', 'clients'), { interval: 1 })
+    .toContain(`blocked_clients:${count}\r\n`);
 }
 
 async function expectSilence(name: string, { redisConnection, waits }: ConnectionPair): Promise<void> {

@@ -3,6 +3,7 @@
  * running.
  */
 import { Engine } from '../../../src/embedded/engine/engine.ts';
+import { until } from '../until.ts';
 import { RawConnection, type Target } from '../wire/raw-connection.ts';
 import { encodeCall } from '../wire/resp-frame.ts';
 
@@ -27,6 +28,11 @@ export async function startScript(target: Target, ...argv: readonly string[]): P
   await connection.call('CONFIG', 'SET', 'lua-time-limit', String(THRESHOLD_MS));
   connection.send(encodeCall([...argv]));
   return connection;
+}
+
+/** Waits until a script that was sent on another connection has passed the threshold. */
+export function waitUntilBusy(target: Target): Promise<void> {
+  return until('a BUSY reply', async () => (await callOnNewConnection(target, 'PING')).startsWith('-BUSY'));
 }
 
 /** Sends a request on a new connection. */

@@ -3,7 +3,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
-import { callOnNewConnection, startBusyEngineServer, startScript } from '../../../support/core/busy.ts';
+import {
+  callOnNewConnection,
+  startBusyEngineServer,
+  startScript,
+  waitUntilBusy,
+} from '../../../support/core/busy.ts';
 import { sampleCases } from '../../../support/effort.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../../../support/redis/oracle.ts';
 import type { Target } from '../../../support/wire/raw-connection.ts';
@@ -35,6 +40,7 @@ describe('SCRIPT KILL from a new connection stops an infinite loop anywhere in a
   it.each(sampleCases(INFINITE_LOOPS, 12))('kills the script %s', async (source) => {
     const client = await startScript(target, 'EVAL', source, '0');
     client.send('*1\r\n$4\r\nPING\r\n');
+    await waitUntilBusy(target);
     expect(await callOnNewConnection(target, 'GET', 'key')).toBe(BUSY);
     expect(await callOnNewConnection(target, 'SCRIPT', 'KILL')).toBe('+OK\r\n');
     expect(await client.read()).toMatch(
@@ -154,6 +160,7 @@ describe.skipIf(!oracleAvailable)(
       await callOnNewConnection(at, 'FUNCTION', 'LOAD', 'REPLACE', LIBRARY);
       const client = await startScript(at, ...script);
       client.send('*1\r\n$4\r\nPING\r\n');
+      await waitUntilBusy(at);
       const heard: string[] = [];
       for (const request of asked) {
         const reply = await callOnNewConnection(at, ...request.split(' '));
@@ -191,6 +198,7 @@ describe.skipIf(!oracleAvailable)(
         ];
         const heard = await client.pipeline(queued);
         client.send('*1\r\n$4\r\nEXEC\r\n*2\r\n$3\r\nGET\r\n$1\r\ny\r\n');
+        await waitUntilBusy(at);
         const other = await startScript(at, 'MULTI');
         heard.push(await other.read(), ...(await other.pipeline([['GET', 'x'], ['EXEC'], ['PING']])));
         heard.push(await callOnNewConnection(at, 'SCRIPT', 'KILL'), await client.read(), await client.read());
@@ -210,6 +218,7 @@ describe.each([
   it('stops the script and the server', async () => {
     const { target, stop } = await startBusyEngineServer();
     const client = await startScript(target, 'EVAL', source, '0');
+    await waitUntilBusy(target);
     expect(await callOnNewConnection(target, 'GET', 'a')).toBe(BUSY);
     await expect(callOnNewConnection(target, 'SHUTDOWN', 'NOSAVE')).rejects.toThrow(/closed/);
     await expect(client.read()).rejects.toThrow(/closed/);
@@ -243,6 +252,7 @@ describe('when a client disconnects during its script', () => {
     const { target, stop } = await startBusyEngineServer();
     const source = `${WAIT_FOR_ECHO} redis.call('SET', 'done', 'yes')`;
     const client = await startScript(target, 'EVAL', source, '0');
+    await waitUntilBusy(target);
     expect(await callOnNewConnection(target, 'PING')).toBe(BUSY);
     client.close();
     expect(await callOnNewConnection(target, 'ECHO', 'finish')).toBe(BUSY);
