@@ -56,7 +56,6 @@ export class QuorumLocks {
   readonly shutdown: Shutdown;
   readonly #services: SharedServices;
   readonly #lockKinds = new LockKinds();
-  readonly #unreleasedLocks = new UnreleasedLocks();
   readonly #heldLockOwner: HeldLockOwner;
   #reconnectedAtMs = Number.NEGATIVE_INFINITY;
   #reentrantLocks: ReentrantLocks | undefined;
@@ -91,6 +90,7 @@ export class QuorumLocks {
       localQueue: new LocalQueue(),
       outage: new Outage(context),
       onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
+      unreleasedLocks: new UnreleasedLocks(),
       cleanUps: new Set(),
       olderClientSeenAtMs: Number.NEGATIVE_INFINITY,
       graceEndsAtMs: Number.NEGATIVE_INFINITY,
@@ -416,7 +416,6 @@ export class QuorumLocks {
     const { turn } = held.params;
     this.shutdown.onLockEnded(held);
     this.work.removeLock(held);
-    if (held.winningRound.isWon) this.#unreleasedLocks.add(held.claim.resources[0]!.lock, held.value);
     // The instances that were too slow to be part of the quorum have replied by now, and may need recovery.
     this.#startInstanceRecovery(held.winningRound);
     // If waiters in other processes must go first, `onReleasePublished` ends the turn instead.
@@ -439,9 +438,7 @@ export class QuorumLocks {
   /** Releases a lock that an instance has handed over to a caller that is no longer waiting. */
   #releaseOrphanedGrant(keys: ResourceKeys, message: string, instance: number): void {
     const value = parseHandOver(message)?.value;
-    // A caller that holds one permit may have been granted another under the same value.
-    if (value === undefined || this.findHeld(value)?.claim.resources[0]?.lock === keys.lock) return;
-    if (this.#unreleasedLocks.mayContain(keys.lock, value)) return;
+    if (value === undefined || this.#services.unreleasedLocks.mayContain(keys.lock, value)) return;
     passOn(this.context.batchers[instance], { resources: [keys], value }, this.context.settings.ttlMs);
   }
 

@@ -52,6 +52,8 @@ export interface RoundParams extends BallotParams {
   readonly onAnswer?: AnswerListener;
   /** Called for each grant, also after the round has been decided. */
   readonly onGrant?: (instance: number) => void;
+  /** Called when the lock that this round has won is released. */
+  readonly onReleased?: () => void;
 }
 
 /** The parameters that a caller sets, whatever the kind of lock. */
@@ -369,6 +371,7 @@ export class RoundRunner implements TimedOperation {
     // The lock has been used, so undoing its adoption would make the ticket valid again.
     if (this.#params.undo !== undefined) this.pendingReleases.undoRequest = undefined;
     this.ballot.onLockReleased();
+    this.#params.onReleased?.();
   }
 
   /** Releases a lock that this round has won, but that its caller won't use. */

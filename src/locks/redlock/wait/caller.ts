@@ -19,6 +19,7 @@ import type { Outage, WaitLimits } from './outage.ts';
 import type { ReleaseFeed } from './release-feed.ts';
 import { MAX_POLL_INTERVAL_MS, retryDelayMs } from './retry.ts';
 import { SplitVotes } from './split-votes.ts';
+import type { UnreleasedLocks } from './unreleased-locks.ts';
 
 /** How many times a call that doesn't wait retries after a split vote, before it reports that it can't find out. */
 const MAX_SPLIT_VOTE_RETRIES = 12;
@@ -40,6 +41,7 @@ export interface SharedServices {
   readonly clientId: string;
   /** Releases a grant that no caller is waiting for. */
   readonly onOrphanedGrant: (keys: ResourceKeys, message: string, instance: number) => void;
+  readonly unreleasedLocks: UnreleasedLocks;
   readonly recovery: Recovery;
   readonly localQueue: LocalQueue;
   readonly outage: Outage;

@@ -112,8 +112,15 @@ export class QueueEntry {
     this.#forgetGrants();
     const request = waitRequest(claim, ttlMs, tokenHints.highest, this.#position());
     const onAnswer = this.services.releaseFeed.followRequest(inbox);
+    const onReleased = () => this.services.unreleasedLocks.delete(claim.value);
     this.#askedInstances = instancesToAsk;
-    this.lastRound = new RoundRunner(this.context, { ...terms, request, instancesToAsk, onAnswer });
+    this.lastRound = new RoundRunner(this.context, {
+      ...terms,
+      request,
+      instancesToAsk,
+      onAnswer,
+      onReleased,
+    });
     return this.lastRound;
   }
 
@@ -173,6 +180,7 @@ export class QueueEntry {
       this.#forgetGrants();
       return;
     }
+    if (isAcquired) this.services.unreleasedLocks.add(runner.claim.resources[0]!.lock, runner.claim.value);
     const instances = new Set([...this.#queuedInstances(), ...(isAcquired ? [] : this.grants.keys())]);
     this.#releasePreviousValue();
     for (const instance of instances) {

@@ -1,7 +1,7 @@
 /**
- * Remembers the locks that this process no longer holds, but hasn't released. Someone may still rely on one: its adopter,
- * work that has outlasted `close`, or a process that has rebuilt and extended it. So a late hand-over message for such a lock
- * must not be mistaken for a grant that nobody wants.
+ * Remembers the locks that this process has won in a queue and hasn't released, so that a late hand-over message isn't
+ * mistaken for a grant that nobody wants. That includes locks that it no longer holds, because someone may still rely on
+ * one: its adopter, work that has outlasted `close`, or a process that has rebuilt and extended it.
  */
 import { sequenceNumberOf } from '../core/lock-value.ts';
 
@@ -9,7 +9,7 @@ const DEFAULT_CAPACITY = 1_024;
 
 export class UnreleasedLocks {
   readonly #capacity: number;
-  /** Each lock's key by the sequence number of its value, in the order in which they were added. */
+  /** Each lock's key, by the sequence number of its value. Another permit may have been granted to the same value. */
   readonly #keys = new Map<number, string>();
   #highestEvictedNumber = 0;
 
@@ -23,6 +23,10 @@ export class UnreleasedLocks {
     const [oldest = 0] = this.#keys.keys();
     this.#keys.delete(oldest);
     this.#highestEvictedNumber = Math.max(this.#highestEvictedNumber, oldest);
+  }
+
+  delete(value: string): void {
+    this.#keys.delete(sequenceNumberOf(value));
   }
 
   /** Also true for any value that is old enough to have been evicted. At worst, its grant then stays until its TTL. */
