@@ -102,8 +102,10 @@ describe.skipIf(!oracleAvailable)('replication between tidelock and redis-server
       client.close();
       return info.connected_clients;
     };
-    // redis-server may not have noticed yet that an earlier connection has closed.
-    await expect.poll(() => counts(redis.port)).toBe(await counts(shown.port));
+    // A server may not have noticed yet that an earlier connection has closed.
+    await expect
+      .poll(async () => Number(await counts(redis.port)) - Number(await counts(shown.port)))
+      .toBe(0);
     expect(engine.call('CLIENT', 'KILL', 'TYPE', 'master')).toBe(1);
     await until('the engine to follow again', () => list('master') !== '');
     await waitUntilInSync(engine, redis);

@@ -88,10 +88,14 @@ for (const [compat, server] of SERVERS)
         await oracle?.stop();
       });
 
-      it.each(Object.entries(REQUESTS))('gives the same replies for %s', async (_title, requests) => {
-        await compareClusters(
-          { ours, theirs },
-          requests.map((args) => [0, ...args]),
-        );
-      });
+      it.each(Object.entries(REQUESTS))(
+        'gives the same replies for %s',
+        { concurrent: false },
+        async (_title, requests) => {
+          await compareClusters(
+            { ours, theirs },
+            requests.map((args) => [0, ...args]),
+          );
+        },
+      );
     });
