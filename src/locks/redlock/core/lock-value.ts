@@ -44,7 +44,7 @@ export function createValuePattern(): RegExp {
 
 /** Returns the number in one of this client's values. A later attempt has a larger one. */
 export function sequenceNumberOf(value: string): number {
-  return Number(/-p?(\d+)/.exec(value)?.[1]);
+  return Number(/(\d+)[~@]/.exec(value)?.[1]);
 }
 
 /** Returns a lock value without its label. */

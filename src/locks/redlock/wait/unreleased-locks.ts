@@ -9,7 +9,7 @@ const DEFAULT_CAPACITY = 1_024;
 
 export class UnreleasedLocks {
   readonly #capacity: number;
-  /** Each lock's key, by the sequence number of its value. Another permit may have been granted to the same value. */
+  /** Each lock's key, by the sequence number of its value. A second permit for the same value must still be passed on. */
   readonly #keys = new Map<number, string>();
   #highestEvictedNumber = 0;
 

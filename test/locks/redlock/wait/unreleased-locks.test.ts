@@ -70,7 +70,8 @@ it('passes on a hand-over that a server makes after the lock has expired and bee
 
 it('reports every added lock, and others only if they are older than an evicted one', () => {
   const capacity = 4;
-  const source = new LockValues(new ManualWorld(), 'host-7:1');
+  const world = Object.assign(new ManualWorld(), { randomName: () => 'pod-1' });
+  const source = new LockValues(world, 'host-7:1');
   const values = Array.from({ length: 12 }, (_, i) =>
     i % 2 ? markPermitValue(source.next('job-9')) : source.next(''),
   );
