@@ -40,7 +40,8 @@ import {
   closedVerdicts,
   type Safeguards,
 } from '../redlock/voting/quorum-context.ts';
-import { RoundRunner, verdictOf } from '../redlock/voting/round-runner.ts';
+import { RoundRunner } from '../redlock/voting/round-runner.ts';
+import { verdictOf } from '../redlock/voting/verdict.ts';
 import type { Client } from './error.ts';
 import { parseLockValue } from './lock.ts';
 import type { FullSettings } from './settings.ts';

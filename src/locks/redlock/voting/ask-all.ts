@@ -8,7 +8,7 @@ import { parseVote, type Vote } from '../core/vote.ts';
 import { LockUnavailable } from '../error.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { QuorumContext } from './quorum-context.ts';
-import { verdictOf } from './round-runner.ts';
+import { verdictOf } from './verdict.ts';
 
 /** A request for all instances, with the rule for when to stop waiting. */
 export interface BroadcastRequest<Answer> {

@@ -7,7 +7,6 @@
  * answered without deciding it, another round can do without the slow instance. The round then ends at the instance
  * timeout, or at once if that instance is known to be unresponsive.
  */
-import type { Instance } from '../../../client/instance.ts';
 import { Ballot, type BallotParams } from '../core/ballot.ts';
 import { isQuorum } from '../core/quorum.ts';
 import {
@@ -35,6 +34,7 @@ import type { Cancellation } from '../scheduling/cancellation.ts';
 import { TIMER_RESOLUTION_MS, type TimedOperation } from '../scheduling/shared-timer.ts';
 import { PendingReleases } from './pending-releases.ts';
 import { areClientsReconnecting, type QuorumContext } from './quorum-context.ts';
+import { verdictOf, voteInRound } from './verdict.ts';
 
 /** The parameters of one round. */
 export interface RoundParams extends BallotParams {
@@ -491,21 +491,4 @@ function isSpare({ kind }: InstanceState): boolean {
 
 function isUnanswered(kind: InstanceState['kind']): boolean {
   return kind === 'asked' || kind === 'raising';
-}
-
-/**
- * Turns an instance's vote into a Verdict. If the instance failed or didn't reply, the connection's error is attached.
- */
-export function verdictOf(instance: Instance, vote: Vote | { readonly kind: 'unanswered' }): Verdict {
-  const isMissing = vote.kind === 'timed-out' || vote.kind === 'down' || vote.kind === 'unanswered';
-  const connectionError = isMissing ? instance.connectionError?.() : undefined;
-  const verdict: Verdict = { instance: instance.name, ...vote };
-  return connectionError === undefined ? verdict : { ...verdict, connectionError };
-}
-
-function voteInRound(round: Round, index: number): Vote | { readonly kind: 'unanswered' } {
-  const state = round.instanceStates[index];
-  if (state === undefined || state.kind === 'asked' || state.kind === 'spare') return { kind: 'unanswered' };
-  if (state.kind === 'against') return state.vote;
-  return { kind: 'granted', token: state.kind === 'granted' ? state.token : round.token };
 }

@@ -5,7 +5,7 @@
 import { isHealthyVerdict, type LockUnavailable, type Verdict } from '../error.ts';
 import { parseHolder } from '../failure/holder.ts';
 import { findPossibleHolders } from '../voting/holder-query.ts';
-import { verdictOf } from '../voting/round-runner.ts';
+import { verdictOf } from '../voting/verdict.ts';
 import type { Caller } from './caller.ts';
 import type { TurnHolder } from './local-queue.ts';
 
