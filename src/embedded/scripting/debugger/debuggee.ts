@@ -69,7 +69,7 @@ const NO_TIME_SLICING: ScriptRunOptions = { maySuspend: false };
 
 export class Debuggee {
   readonly #program: Program;
-  /** Whether the main function is a fence's, which calls the user's script. Its lines aren't steps. */
+  /** Whether the main function is a fence's, which calls the user's script. The fence's lines aren't steps. */
   readonly #isFenced: boolean;
   readonly #callRecorder: CallRecorder;
   readonly #listener: DebugListener;
