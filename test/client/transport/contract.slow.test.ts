@@ -23,8 +23,8 @@ import {
 } from '../client-version.ts';
 import { bindMethods, lazily, wrapRows } from '../wrapper.ts';
 
-/** The tests only use commands that look the same in both libraries. */
-type Client = Redis & { close?(): Promise<unknown> };
+/** Apart from these methods of node-redis, the tests use commands that look the same in both libraries. */
+type Client = Redis & { close?(): Promise<unknown>; setRange?: Redis['setrange'] };
 type Append = (key: string, wantsBuffers?: boolean) => Promise<unknown>;
 
 const SOURCE = "return {redis.call('APPEND', KEYS[1], 'x'), 'text'}";
@@ -110,10 +110,14 @@ async function open(row: ClientRow, options?: object): Promise<Client> {
 
 const readAll = (client: Client) => Promise.all(KEYS.map((key) => promiseApiOf(client).get(key)));
 
-/** Sends SET, the call and APPEND without waiting in between. */
+/**
+ * Sends SET, the call and SETRANGE without waiting in between. APPEND won't do: the clusters of node-redis 5.0 to 6.0 send it
+ * to any node, and sometimes run out of redirections.
+ */
 async function expectOrder(client: Client, append: Append): Promise<void> {
   const commands = promiseApiOf(client);
-  await Promise.all(KEYS.flatMap((key) => [commands.set(key, '<'), append(key), commands.append(key, '>')]));
+  const finish = (key: string) => commands.setRange?.(key, 2, '>') ?? commands.setrange(key, 2, '>');
+  await Promise.all(KEYS.flatMap((key) => [commands.set(key, '<'), append(key), finish(key)]));
   expect(await readAll(client)).toEqual(['<x>', '<x>', '<x>']);
 }
 
@@ -126,8 +130,7 @@ function testOrder(row: ClientRow, prepare: (typeof CALLERS)[string]): void {
     // One at a time, because iovalkey 0.2 throws an uncaught error if it auto-pipelines a command while it has no nodes.
     for (const server of row.isCluster ? masters : [single]) {
       await server.call('CLIENT', 'KILL', 'TYPE', 'normal');
-      // While some clients reconnect, they reorder ordinary commands too. APPEND can't show that, because the clusters of
-      // node-redis 5.0 to 6.0 send it to any node.
+      // While some clients reconnect, they reorder ordinary commands too.
       await vi.waitFor(() => expectOrder(client, (key) => promiseApiOf(client).set(key, '<x')), {
         timeout: 20_000,
         interval: 10,
