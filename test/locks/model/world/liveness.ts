@@ -215,7 +215,7 @@ function acquireAfterFaults(run: Run): number | undefined {
   if (client === undefined) return undefined;
   run.pass(Math.max(freeAtMs(run), graceOverAtMs(run)));
   // An instance that has lost everything is only quarantined once a client asks for a lock.
-  const waitMs = needsGrace(run) ? longestGraceMs(run) + SLACK_MS : SLACK_MS;
+  const waitMs = needsGrace(run) ? longestGraceMs(run) + pendingOverlapMs(run) + SLACK_MS : SLACK_MS;
   expect(
     run,
     client,
@@ -418,6 +418,18 @@ function graceOverAtMs(run: Run): number {
   return state.nowMs + 1.02 * longestGraceMs(run) + SLACK_MS + (hasFailedOver ? 2 * OLD_MASTER_MS : 0);
 }
 
+/** With `quarantineNewServers`, a promoted server without lock data also waits for the old master, from its first request. */
+function pendingOverlapMs(run: Run): number {
+  const isPending =
+    run.setting.rules.some(({ quarantinesNewServers }) => quarantinesNewServers) &&
+    run.state.servers.some((server) => server.master.wasReplica && isEmpty(run, server));
+  return isPending ? OLD_MASTER_MS : 0;
+}
+
+function isEmpty(run: Run, server: Server): boolean {
+  return ['high', 'until'].every((field) => fieldOf(recordOf(run, server, NAMES[0]), field) === undefined);
+}
+
 function longestGraceMs({ setting }: Run): number {
   return Math.max(...setting.rules.map(({ protectedTtlMs }) => protectedTtlMs));
 }
@@ -425,9 +437,11 @@ function longestGraceMs({ setting }: Run): number {
 /** Whether a delay has kept clients from noticing an empty server that no lock has needed yet. They only look once. */
 function hasMissedEmptyServer(run: Run): boolean {
   const { state, setting } = run;
-  const isEmpty = (server: Server) =>
-    ['high', 'until'].every((field) => fieldOf(recordOf(run, server, NAMES[0]), field) === undefined);
-  return state.servers.length > 1 && state.left.delays < setting.delays && state.servers.some(isEmpty);
+  return (
+    state.servers.length > 1 &&
+    state.left.delays < setting.delays &&
+    state.servers.some((server) => isEmpty(run, server))
+  );
 }
 
 /** Whether a server has been replaced in a way that can justify a grace period. */
