@@ -9,9 +9,12 @@ import { type Oracle, oracleAvailable, requireOracle } from '../../../support/re
 import { REFERENCE_COMPAT } from '../../../support/redis/reference-server.ts';
 import { encodeCall } from '../../../support/wire/resp-frame.ts';
 
-/** Packets are written one at a time, with a pause for the server to read the previous one. */
+/**
+ * Each packet is sent once the previous one has been answered. These get no immediate reply, so the next follows after a pause.
+ * Their scenarios have the same result if the server reads both packets at once.
+ */
+const UNANSWERED_PACKET = /^(BLPOP|CLIENT REPLY OFF)/;
 const PAUSE_MS = 4;
-const LONG_PAUSE_MS = 500;
 /** A sentinel request that gets a reply in every mode. The output before that reply is what a scenario compares. */
 const LAST = 'PING <fin>\r\n';
 
@@ -123,10 +126,10 @@ const closing: readonly (readonly [title: string, ...packets: string[]])[] = [
   ['QUIT after publishing a message to itself', `${HELLO} | SUBSCRIBE c | PUBLISH c x | QUIT | PUBLISH c y`],
   ['an HTTP POST, without any reply to the requests in its packet', 'PING | POST / HTTP/1.1 | PING'],
   ['an HTTP Host: header, without a reply', 'GET / HTTP/1.1 | Host: localhost'],
-  ['POST in a packet of its own', 'PING', 'post', 'PING'],
-  ['HOST: sent as a RESP array', `PING`, encodeCall(['HOST:', 'x']), 'PING'],
-  ['POST inside a transaction', 'MULTI', 'POST', 'EXEC'],
-  ['POST from a subscriber', 'SUBSCRIBE a', 'POST', 'PING'],
+  ['POST at the start of a packet', 'PING', 'post | PING'],
+  ['HOST: sent as a RESP array', 'PING', `${encodeCall(['HOST:', 'x'])}PING`],
+  ['POST inside a transaction', 'MULTI', 'POST | EXEC'],
+  ['POST from a subscriber', 'SUBSCRIBE a', 'POST | PING'],
   ['CLIENT KILL of itself, after the reply', 'CLIENT KILL TYPE normal SKIPME no | PING'],
   ['a protocol error', 'PING | *1 | +PING | PING', 'PING'],
   ['an array length of ":", the character after 9', 'PING', `*:\r\n$4\r\nECHO\r\n${'$1\r\na\r\n'.repeat(9)}`],
@@ -142,7 +145,7 @@ const closing: readonly (readonly [title: string, ...packets: string[]])[] = [
 /** Matches the connection id and the patch version in HELLO. The installed server may be a later patch release. */
 const NUMBERS = /(\$2\r\nid\r\n:|\$\d\r\n\d\.\d\.)\d+/g;
 
-function talk(port: number, packets: readonly string[], pauseMs: number): Promise<string> {
+function talk(port: number, packets: readonly string[]): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1');
     let text = '';
@@ -150,7 +153,8 @@ function talk(port: number, packets: readonly string[], pauseMs: number): Promis
       const next = packets[i];
       if (next === undefined) return;
       socket.write(next, 'latin1');
-      setTimeout(send, pauseMs, i + 1);
+      if (UNANSWERED_PACKET.test(next)) setTimeout(send, PAUSE_MS, i + 1);
+      else socket.once('data', () => send(i + 1));
     };
     socket.setNoDelay(true);
     socket.on('connect', () => send(0));
@@ -179,11 +183,7 @@ describe.skipIf(!oracleAvailable)(
     });
 
     async function compare(packets: readonly string[]): Promise<void> {
-      const both = (pauseMs: number) =>
-        Promise.all([port, oracle.port].map((target) => talk(target, packets, pauseMs)));
-      let [ours, theirs] = await both(PAUSE_MS);
-      // On a busy machine, a server may read two packets at once and correctly reply differently.
-      if (ours !== theirs) [ours, theirs] = await both(LONG_PAUSE_MS);
+      const [ours, theirs] = await Promise.all([port, oracle.port].map((target) => talk(target, packets)));
       expect(ours).toBe(theirs);
     }
 
