@@ -108,7 +108,10 @@ describe.skipIf(!oracleAvailable)('a server with appendfsync always (needs redis
     ],
   ])('has no grace period after a restart when the client is %s', async (_, open) => {
     const server = await start();
-    await use(locksBy(await open(server)));
+    const locks = locksBy(await open(server));
+    await use(locks);
+    // On a slow machine, another connection of the pool may still be reading the settings. If that fails, the locks pause.
+    await locks.close();
     await restart(server);
     expect(await grantsLocks(server)).toBe(true);
   });
