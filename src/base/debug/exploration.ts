@@ -2,3 +2,56 @@
 
 /** A property of `globalThis`, which is true during an exploration. */
 export const EXPLORING_KEY = Symbol.for('tidelock.exploring');
+
+/**
+ * A property of `globalThis`, which is a `LockCallObserver` during an exploration. The locks may come from another version
+ * of the package, so only add to the types below.
+ */
+export const LOCK_CALL_KEY = Symbol.for('tidelock.exploring.lock-call');
+
+/** @param realWorld the prototype through which the calling copy of the package reads real time */
+export type LockCallObserver = (realWorld: object) => ExploredCall;
+
+/** The explorer's side of one call that asks for a lock. */
+export interface ExploredCall {
+  /** Returns true if the explorer will pass the request to the client again later, as a step of its schedule. */
+  defer<Request extends ExploredRequest, Lock>(
+    client: ExploredClient<Request, Lock>,
+    request: Request,
+    resolve: (lock: Promise<Lock>) => void,
+  ): boolean;
+  onGrant(lock: ExploredLock): void;
+}
+
+export interface ExploredClient<Request, Lock> {
+  readonly context: {
+    readonly settings: { readonly world: { monotonicMs(): number } };
+    readonly tokenHints: { recordToken(token: number): void };
+    readonly cancellations: { readonly isClosed: boolean };
+  };
+  acquireValidated(request: Request): Promise<Lock>;
+}
+
+export interface ExploredRequest {
+  readonly resources: readonly string[];
+  readonly keys: readonly { readonly lock: string }[];
+  readonly calledAtMs?: number | undefined;
+  readonly options: {
+    readonly waitMs: number;
+    readonly permits: number;
+    readonly shared: boolean;
+    readonly signal?: AbortSignal | undefined;
+  };
+}
+
+/** A granted lock, which the explorer can take from its holder. */
+export interface ExploredLock {
+  readonly resources: readonly string[];
+  readonly value: string;
+  readonly token: number;
+  readonly isReleased: boolean;
+  readonly lossRecord: object | undefined;
+  release(): Promise<{ readonly wasHeld: boolean }>;
+  leaveLocalQueue(): void;
+  expire(): void;
+}

@@ -5,12 +5,19 @@
  * Shared work must stay in some caller's context, because a wrapper may look up its Redis client there.
  */
 import { AsyncResource } from 'node:async_hooks';
-import { EXPLORING_KEY } from '../../../base/debug/exploration.ts';
+import {
+  EXPLORING_KEY,
+  type ExploredCall,
+  LOCK_CALL_KEY,
+  type LockCallObserver,
+} from '../../../base/debug/exploration.ts';
 import { isCloudflareWorker } from '../../../base/platform/runtime.ts';
-import type { World } from '../../../base/world.ts';
+import { RealWorld, type World } from '../../../base/world.ts';
 
 export interface AsyncContext {
   runInAsyncScope(callback: () => void): void;
+  /** Only set while the race explorer runs. */
+  readonly exploredCall?: ExploredCall | undefined;
 }
 
 const UNCHANGED: AsyncContext = { runInAsyncScope: (callback) => callback() };
@@ -25,5 +32,7 @@ export const isSimulation = (world: World): boolean => world.isSimulated === tru
 
 /** Returns the current context. This runs for every lock call, and `AsyncLocalStorage.snapshot` would also build a function. */
 export function captureContext(): AsyncContext {
-  return HAS_CONTEXTS && !isExploring() ? new AsyncResource('tidelock') : UNCHANGED;
+  if (!isExploring()) return HAS_CONTEXTS ? new AsyncResource('tidelock') : UNCHANGED;
+  const observe: LockCallObserver | undefined = Reflect.get(globalThis, LOCK_CALL_KEY);
+  return { ...UNCHANGED, exploredCall: observe?.(RealWorld.prototype) };
 }
