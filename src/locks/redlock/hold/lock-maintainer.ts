@@ -134,6 +134,8 @@ export class LockMaintainer implements WatchedLock {
     const { batchers, quorum } = this.#context;
     const request = this.#lock.holder.confirmation();
     if (request === undefined) return false;
+    const { deadline } = this.#lock.holder;
+    const polledLease = deadline.lease;
     const verdicts = batchers.map(
       ({ instance }): Verdict => ({ instance: instance.name, kind: 'unanswered' }),
     );
@@ -149,8 +151,9 @@ export class LockMaintainer implements WatchedLock {
           this.#watcher.onAnswer(this.#watch, index, vote.kind === 'down' ? undefined : graceEndIn(answer));
         if (vote.kind === 'granted' || wasGrantDiscarded) this.#lock.onStoredAtInstance(index);
         // Until a quorum of instances reports that they no longer have the lock, no other client can acquire it.
-        if (verdicts.filter(({ kind }) => kind === 'lost').length >= quorum.votes)
-          this.#lock.markLost(verdicts);
+        const isLost = verdicts.filter(({ kind }) => kind === 'lost').length >= quorum.votes;
+        // A renewal outdates the earlier answers, because those instances may have got a copy since.
+        if (isLost && deadline.lease === polledLease) this.#lock.markLost(verdicts);
         onAnswer?.(index);
       });
     });
