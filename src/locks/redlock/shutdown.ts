@@ -1,11 +1,4 @@
-/**
- * Closes a Redlock. The steps are:
- *
- * 1. Only with `drainMs`: refuse new calls from outside, leave the elections, and let everything else finish.
- * 2. Reject the waiting calls, abort the signals, and give the work `timeoutMs` to stop. Renewals continue.
- * 3. Release the remaining locks. With `drainMs`, leave them to expire instead, because their work is still running.
- * 4. Send what is left, and stop the timers and subscriptions.
- */
+/** Closes a Redlock, in the phases that `Phase` lists. */
 import { warn } from '../../base/input/warning.ts';
 import { LockUnavailable } from './error.ts';
 import type { HeldLock } from './hold/held-lock.ts';
@@ -14,6 +7,7 @@ import { instanceTimeoutOf } from './option.ts';
 import type { RunningWork } from './running-work.ts';
 import { isSimulation } from './scheduling/async-context.ts';
 import { sleep, wakerOf } from './scheduling/sleep.ts';
+import { TimeLimit } from './scheduling/time-limit.ts';
 import type { SharedServices } from './wait/caller.ts';
 
 /** Options for `close`. */
@@ -38,6 +32,17 @@ export interface CloseOptions {
   readonly waitForLocks?: boolean;
 }
 
+/** The phases, in their order. */
+type Phase =
+  | { readonly kind: 'open' }
+  /** Only with `drainMs`: new calls from outside are refused, elections are left, and everything else may finish. */
+  | { readonly kind: 'draining'; readonly limit: TimeLimit }
+  /** Waiting calls are rejected, signals abort, and the work has `timeoutMs` to stop. Renewals continue. */
+  | { readonly kind: 'stopping'; readonly limit: TimeLimit }
+  /** The remaining locks are released, or after a drain left to expire. Then the timers and subscriptions stop. */
+  | { readonly kind: 'releasing' }
+  | { readonly kind: 'closed' };
+
 const DEFAULT_TIMEOUT_MS = 10_000;
 const MAX_NAMES_IN_WARNING = 5;
 
@@ -46,8 +51,10 @@ export class Shutdown {
   readonly elections = new Set<() => void>();
   readonly #services: SharedServices;
   readonly #work: RunningWork;
+  #phase: Phase = { kind: 'open' };
   /** The options of the first call of `close`. */
-  #options: CloseOptions | undefined;
+  #options: CloseOptions = {};
+  #timeoutMs = DEFAULT_TIMEOUT_MS;
   #closed: Promise<void> | undefined;
   /** The locks that have ended since `close` was called. Their releases may still be on their way to the servers. */
   readonly #endedLocks: HeldLock[] = [];
@@ -59,7 +66,7 @@ export class Shutdown {
 
   /** Whether `close` has been called with `drainMs`. */
   get isDraining(): boolean {
-    return this.#options?.drainMs !== undefined;
+    return this.#options.drainMs !== undefined;
   }
 
   /** @throws LockUnavailable during a drain, unless the call comes from a running callback */
@@ -80,39 +87,63 @@ export class Shutdown {
   }
 
   onLockEnded(held: HeldLock): void {
-    if (this.#options !== undefined) this.#endedLocks.push(held);
+    if (this.#phase.kind !== 'open') this.#endedLocks.push(held);
   }
 
   async close(options: CloseOptions): Promise<void> {
-    if (this.#options === undefined) {
+    if (this.#phase.kind === 'open') {
       this.#options = options;
+      this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
       // An abort listener may call `close` again before `#run` has returned.
       let start = (_closed: Promise<void>) => {};
       this.#closed = new Promise((resolve) => (start = resolve));
       start(this.#run(options));
-    }
+    } else this.#hurry(options);
     if (!this.#work.markAsClosing(lockScopes.enclosingLocks())) return this.#closed;
     // The shutdown waits for the caller's own callbacks, so only wait for the rest.
     await Promise.race([this.#closed, this.#work.until(() => this.#isOnlyClosingLeft())]);
   }
 
-  async #run({ drainMs, timeoutMs = DEFAULT_TIMEOUT_MS }: CloseOptions): Promise<void> {
-    const { context, recovery } = this.#services;
-    if (drainMs !== undefined) {
-      for (const leave of [...this.elections]) leave();
-      await this.#waitAtMost(drainMs, () => this.#work.acquisitionCount === 0 && !this.#hasWork);
-    }
+  /** Applies the limits of a repeated call if they are shorter. Defaults don't count, so `await using` can't cut a drain short. */
+  #hurry({ drainMs, timeoutMs = Number.POSITIVE_INFINITY }: CloseOptions): void {
+    const phase = this.#phase;
+    this.#timeoutMs = Math.min(this.#timeoutMs, timeoutMs);
+    if (phase.kind === 'draining' && drainMs !== undefined) phase.limit.shortenTo(drainMs);
+    if (phase.kind === 'stopping') phase.limit.shortenTo((drainMs ?? 0) + timeoutMs);
+  }
 
+  async #run({ drainMs }: CloseOptions): Promise<void> {
+    if (drainMs !== undefined) await this.#drain(drainMs);
+    const stopped = this.#stopWork();
+    // Without work to wait for, the locks are released before `close` returns its promise.
+    if (this.#hasWork) await stopped;
+    await this.#release();
+    this.#phase = { kind: 'closed' };
+  }
+
+  #drain(drainMs: number): Promise<void> {
+    const limit = this.#waitAtMost(drainMs, () => this.#work.acquisitionCount === 0 && !this.#hasWork);
+    this.#phase = { kind: 'draining', limit };
+    for (const leave of [...this.elections]) leave();
+    return limit.whenFinished;
+  }
+
+  #stopWork(): Promise<void> {
+    const { context, recovery } = this.#services;
+    const limit = this.#waitAtMost(this.#timeoutMs, () => !this.#hasWork);
+    this.#phase = { kind: 'stopping', limit };
     context.cancellations.close(this.isDraining ? (resources) => this.createRefusal(resources) : undefined);
     context.sharedTimer.cancelAll();
     recovery.close();
-    if (this.#hasWork) {
+    if (this.#hasWork)
       for (const held of this.#work.listLocks())
         held.askHolderToStop('is about to be released: close() was called');
-      await this.#waitAtMost(timeoutMs, () => !this.#hasWork);
-    }
+    return limit.whenFinished;
+  }
 
-    context.renewalCancellations.close();
+  async #release(): Promise<void> {
+    this.#phase = { kind: 'releasing' };
+    this.#services.context.renewalCancellations.close();
     this.#giveUpLocksInUse();
     const locks = [...this.#work.listLocks(), ...this.#endedLocks];
     // A release rejects if the user's telemetry throws, which must not leave the connections open.
@@ -123,7 +154,7 @@ export class Shutdown {
   }
 
   get #waitsForLocks(): boolean {
-    return this.isDraining || this.#options?.waitForLocks === true;
+    return this.isDraining || this.#options.waitForLocks === true;
   }
 
   get #hasWork(): boolean {
@@ -169,7 +200,7 @@ export class Shutdown {
     sharedTimer.stopIfIdle();
   }
 
-  #waitAtMost(ms: number, isMet: () => boolean): Promise<void> {
-    return sleep(this.#services.context.settings.world, ms, undefined, wakerOf(this.#work.until(isMet)));
+  #waitAtMost(ms: number, isMet: () => boolean): TimeLimit {
+    return new TimeLimit(this.#services.context.settings.world, ms, this.#work.until(isMet));
   }
 }

@@ -1,6 +1,6 @@
 /** Draining with `close({ drainMs })`. */
 import { describe, expect, it } from 'vitest';
-import type { LockOptions } from '../../../src/redlock.ts';
+import type { CloseOptions, LockOptions } from '../../../src/redlock.ts';
 import { advanceTime, advanceUntilSettled, serviceFixture } from '../../support/redlock/quorum.ts';
 import { captureWarnings } from '../../support/warnings.ts';
 
@@ -170,3 +170,27 @@ it.each([
   await advanceUntilSettled(trueClock, locks.close(), 250);
   expect([warnings, node.holder('job')]).toEqual([expected, null]);
 });
+
+it.each<[CloseOptions, number, CloseOptions, number]>([
+  [DRAIN, 1_000, { drainMs: 0, timeoutMs: 0 }, 1_000],
+  [DRAIN, 1_000, { drainMs: 2_000 }, 8_000],
+  [DRAIN, 1_000, { timeoutMs: 1_000 }, 21_000],
+  [DRAIN, 21_000, { drainMs: 0, timeoutMs: 1_000 }, 22_000],
+  [DRAIN, 1_000, DRAIN, 25_000],
+  [DRAIN, 1_000, { drainMs: 60_000, timeoutMs: 60_000 }, 25_000],
+  [DRAIN, 1_000, {}, 25_000],
+  [{}, 1_000, { timeoutMs: 0 }, 1_000],
+  [{}, 1_000, DRAIN, 10_000],
+])(
+  'close(%o), and after %i ms close(%o), give up after %i ms',
+  async (first, delayMs, second, expectedMs) => {
+    const warnings = captureWarnings('TIDELOCK_SHUTDOWN');
+    const { trueClock, node, pod, pause } = serviceFixture();
+    const locks = pod();
+    void errorOf(locks.using('job', () => pause(90_000)));
+    await advanceTime(trueClock, 0);
+    const closed = Promise.all([locks.close(first), pause(delayMs).then(() => locks.close(second))]);
+    expect((await advanceUntilSettled(trueClock, closed, 250)).tookMs).toBe(expectedMs);
+    expect([warnings.length, node.holder('job') !== null]).toEqual([1, first === DRAIN]);
+  },
+);
