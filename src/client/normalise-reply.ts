@@ -35,3 +35,8 @@ export function isReadOnlyError(error: unknown): boolean {
 export function isCrossSlotError(error: unknown): boolean {
   return isError(error) && /CROSSSLOT|(same|several|different) (hash )?slots?/i.test(error.message);
 }
+
+/** Whether the server has rejected a call because of a key's type or permissions, so that calls for other keys may work. */
+export function isKeyError({ message }: Error): boolean {
+  return /\bWRONGTYPE\b|\bNOPERM\b.* to access .*\bkeys?\b/.test(message);
+}

@@ -8,6 +8,7 @@
  */
 import type { World } from '../../../base/world.ts';
 import type { Instance } from '../../../client/instance.ts';
+import { isKeyError } from '../../../client/normalise-reply.ts';
 import { isUnavailableVote, type Vote } from '../core/vote.ts';
 import type { SharedTimer, TimedOperation } from '../scheduling/shared-timer.ts';
 import { afterError, afterReply, afterTimeout, RESPONSIVE } from './responsiveness.ts';
@@ -42,6 +43,8 @@ export class ServerHealth implements TimedOperation {
   #state = RESPONSIVE;
   /** The last vote, if it was a failure or a refusal to grant any lock, as in a grace period. */
   #refusal: { readonly vote: Vote; readonly atMs: number } | undefined;
+  /** Whether the last vote was one key's error. That isn't an outage, but other servers are more likely to grant a lock. */
+  #hasRejectedKey = false;
   /** When the server was last known to be silent, if ever. */
   #lastSilentAtMs: number | undefined;
   #retryAtMs = 0;
@@ -73,7 +76,7 @@ export class ServerHealth implements TimedOperation {
 
   /** Whether the server is expected to grant a free lock before the spares are asked. */
   get isPreferred(): boolean {
-    if (this.#refusal !== undefined || !this.isResponsive) return false;
+    if (this.#refusal !== undefined || this.#hasRejectedKey || !this.isResponsive) return false;
     return this.#timedCall === undefined || this.#timedCallAgeMs < this.#options.spareAfterMs;
   }
 
@@ -112,6 +115,12 @@ export class ServerHealth implements TimedOperation {
     return this.#progress.isQueuedInBurst(requestedAtMs) && !this.isStalled;
   }
 
+  /** Whether the server works, but is so distant or busy that a request made at this time may miss the instance timeout. */
+  expectsLateReply(requestedAtMs: number): boolean {
+    const isDistant = this.#progress.lagMs >= this.#options.timeoutMs / 2 && !this.isStalled;
+    return isDistant || this.isBusyAheadOf(requestedAtMs);
+  }
+
   /**
    * Whether a reply may still come, so that a step that can't do without it should wait.
    * @param sinceMs asks for a connection error to be confirmed by a probe from this time on, because it may be seconds old
@@ -145,17 +154,19 @@ export class ServerHealth implements TimedOperation {
   onReply(call: HealthSample, error: Error | undefined): void {
     const nowMs = this.#options.world.monotonicMs();
     const isTimed = call === this.#timedCall;
-    this.#progress.onReply(call, error !== undefined, nowMs);
+    const hasFailed = error !== undefined && !isKeyError(error);
+    this.#progress.onReply(call, hasFailed, nowMs);
     if (this.#state.kind === 'silent') this.#lastSilentAtMs = nowMs;
-    this.#state =
-      error === undefined ? afterReply(this.#state, isTimed) : afterError(this.#state, error, nowMs);
+    this.#state = hasFailed ? afterError(this.#state, error, nowMs) : afterReply(this.#state, isTimed);
     if (isTimed) this.#stopTiming();
   }
 
   /** A server that can't grant locks still answers releases, so only its votes say whether it can. */
   onVote(vote: Vote): void {
-    this.#refusal = isUnavailableVote(vote) ? { vote, atMs: this.#options.world.monotonicMs() } : undefined;
-    if (this.#refusal !== undefined) this.#postponeRetry();
+    this.#hasRejectedKey = vote.kind === 'down' && isKeyError(vote.cause);
+    if (!this.#hasRejectedKey)
+      this.#refusal = isUnavailableVote(vote) ? { vote, atMs: this.#options.world.monotonicMs() } : undefined;
+    if (isUnavailableVote(vote)) this.#postponeRetry();
   }
 
   /** Forgets the timeouts of the previous connection. */

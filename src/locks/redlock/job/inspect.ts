@@ -7,7 +7,7 @@ import { countReleased } from '../failure/release-vote.ts';
 import { parseScanReply } from '../kind/semaphore/scan-reply.ts';
 import { MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../option.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
-import { askQuorum } from '../voting/ask-all.ts';
+import { askQuorum } from '../voting/ask-quorum.ts';
 import { findPossibleHolders, type LockHolder } from '../voting/holder-query.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 

@@ -17,7 +17,7 @@ import type { Outcome, QuorumLocks } from '../quorum-locks.ts';
 import { isSimulation } from '../scheduling/async-context.ts';
 import { sleep } from '../scheduling/sleep.ts';
 import type { LockCallback } from '../using.ts';
-import { askQuorum } from '../voting/ask-all.ts';
+import { askQuorum } from '../voting/ask-quorum.ts';
 import { areClientsClosed, type QuorumContext } from '../voting/quorum-context.ts';
 import { retryDelayMs } from '../wait/retry.ts';
 

@@ -9,7 +9,7 @@ import type { Verdict } from '../error.ts';
 import { sleep, type Waker, wakerOf } from '../scheduling/sleep.ts';
 import { areClientsClosed, areClientsReconnecting, type QuorumContext } from '../voting/quorum-context.ts';
 import { type RoundParams, RoundRunner, type RoundTerms } from '../voting/round-runner.ts';
-import { askForBlocker, mayBeOtherKeysOutage, withServerHealth } from '../wait/blocker.ts';
+import { askForBlocker, inferBlocker } from '../wait/blocker.ts';
 import type { Caller } from '../wait/caller.ts';
 import { NO_TURN, type Turn, type TurnHolder } from '../wait/local-queue.ts';
 import type { LockQueue } from '../wait/queue-entry.ts';
@@ -116,7 +116,7 @@ export class ExclusiveKind implements LockKind {
   findBlocker(): ReturnType<LockKind['findBlocker']> {
     const { caller, context } = this;
     const asksServers = caller.options.waitMs > 0 && this.needsHolderQuery && !areClientsClosed(context);
-    return (asksServers ? askForBlocker : withServerHealth)(caller, this.findLocalBlocker());
+    return (asksServers ? askForBlocker : inferBlocker)(caller, this.findLocalBlocker());
   }
 
   onFinished(acquired: RoundRunner | undefined): void {
@@ -127,7 +127,7 @@ export class ExclusiveKind implements LockKind {
 
   /** Whether a caller that gives up must ask who holds the lock. A sharded server's health says little about one hash slot. */
   protected get needsHolderQuery(): boolean {
-    return this.context.batchers.some(({ isSharded }) => isSharded) || mayBeOtherKeysOutage(this.caller);
+    return this.context.batchers.some(({ isSharded }) => isSharded);
   }
 
   /** Returns whoever is ahead of the caller in this process. */
@@ -215,7 +215,7 @@ export class ExclusiveKind implements LockKind {
     const { caller, waiter, retryDelayMs, maxRetryDelayMs } = this;
     // A caller that counts its retries must make them.
     if (retryDelayMs === undefined && areClientsReconnecting(this.context))
-      return caller.awaitReconnect(withServerHealth(caller, undefined));
+      return caller.awaitReconnect(() => inferBlocker(caller, undefined));
     const { verdicts, unavailableReason } = caller;
     const isSplit = caller.splitVotes.count > 0;
     const isTaken =

@@ -136,6 +136,7 @@ export class FairKind extends ExclusiveKind {
     return askAll(this.context, {
       request: queueRequest(this.#keys, this.#waiterId, this.#queueTicket, QUEUE_ENTRY_TTL_MS),
       ttlMs: this.caller.options.ttlMs,
+      cancellation: this.caller.cancellation,
       parse: parsePosition,
       isEnough: (positions) => isTurnDecided(positions, this.context.quorum.votes),
     });

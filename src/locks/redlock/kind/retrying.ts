@@ -6,8 +6,8 @@
  */
 
 import type { Verdict } from '../error.ts';
-import type { Caller } from '../wait/caller.ts';
-import type { Turn, TurnHolder } from '../wait/local-queue.ts';
+import type { Blocker, Caller } from '../wait/caller.ts';
+import type { Turn } from '../wait/local-queue.ts';
 import { mutexQueueOf } from '../wait/queue-entry.ts';
 import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
 import { ExclusiveKind } from './exclusive.ts';
@@ -48,8 +48,9 @@ export class RetryingKind extends ExclusiveKind {
   }
 
   /** The drop-in follows a wait with a last attempt, which tells an outage from contention. */
-  override findBlocker(): TurnHolder | undefined {
-    return this.findLocalBlocker();
+  override findBlocker(): Blocker {
+    const ahead = this.findLocalBlocker();
+    return { holder: ahead?.describeHolder(), outage: ahead?.describeOutage?.() };
   }
 
   override onRefused(verdicts: readonly Verdict[]): void {

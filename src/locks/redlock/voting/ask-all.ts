@@ -4,11 +4,11 @@
  */
 import { isQuorum } from '../core/quorum.ts';
 import type { Request } from '../core/request.ts';
-import { parseVote, type Vote } from '../core/vote.ts';
-import { LockUnavailable } from '../error.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
+import type { Cancellation } from '../scheduling/cancellation.ts';
 import type { QuorumContext } from './quorum-context.ts';
-import { verdictOf } from './verdict.ts';
+
+const KEEP_ALIVE_TIMER_OPTIONS = { keepsAlive: true };
 
 /** A request for all instances, with the rule for when to stop waiting. */
 export interface BroadcastRequest<Answer> {
@@ -20,6 +20,10 @@ export interface BroadcastRequest<Answer> {
   readonly parse: (answer: unknown, instance: number) => Answer | undefined;
   /** Whether these answers suffice, so that the remaining instances needn't be waited for. */
   readonly isEnough: (answers: readonly Answer[]) => boolean;
+  /** Stops the wait at once. The caller must then check it, because it gets the answers so far. */
+  readonly cancellation?: Cancellation;
+  /** Whether to wait beyond the instance timeout for answers that a quorum needs. The default is true. */
+  readonly awaitsSlowReplies?: boolean;
 }
 
 /**
@@ -28,21 +32,24 @@ export interface BroadcastRequest<Answer> {
  */
 export function askAll<Answer>(
   { batchers, allInstances, settings, quorum, throttle }: QuorumContext,
-  { request, ttlMs, parse, isEnough }: BroadcastRequest<Answer>,
+  { request, ttlMs, parse, isEnough, cancellation, awaitsSlowReplies = true }: BroadcastRequest<Answer>,
 ): Promise<readonly Answer[]> {
+  if (cancellation?.isCancelled) return Promise.resolve([]);
   const { world } = settings;
   const requests = batchers.map((_, index) => (typeof request === 'function' ? request(index) : request));
   const awaited = new Set(allInstances.filter((index) => requests[index] !== undefined));
   const awaitedHealth = () => [...awaited].map((index) => batchers[index]!.health);
-  const [startMs, timeoutMs] = [world.monotonicMs(), instanceTimeoutOf(settings, ttlMs)];
+  const startMs = world.monotonicMs();
   const answers: Answer[] = [];
   throttle.enter();
   return new Promise((resolve) => {
-    let [isLate, isFinished] = [false, false];
+    let isLate = false;
+    let isFinished = false;
     const finish = () => {
       if (isFinished) return;
       isFinished = true;
       timer.cancel();
+      stopListening?.();
       throttle.leave();
       resolve([...answers]);
     };
@@ -68,64 +75,11 @@ export function askAll<Answer>(
         (isLate || !awaitedHealth().some(({ isResponsive }) => isResponsive));
       if (awaited.size === 0 || skipsOthers || isEnough(answers)) finish();
     };
-    let timer = world.setTimer(onTimeout, timeoutMs, KEEP_ALIVE_TIMER_OPTIONS);
+    // Timers run before I/O, so a busy process may have replies that it hasn't read yet.
+    const onFirstTimeout = awaitsSlowReplies ? onTimeout : () => world.defer(finish);
+    let timer = world.setTimer(onFirstTimeout, instanceTimeoutOf(settings, ttlMs), KEEP_ALIVE_TIMER_OPTIONS);
+    const stopListening = cancellation?.onCancel(finish);
     for (const [index, each] of requests.entries())
       if (each !== undefined) batchers[index]?.send(each, onAnswer);
   });
 }
-
-/** A request about one resource that a quorum must answer. */
-export interface QuorumRequest<Answer> extends Pick<BroadcastRequest<Answer>, 'request' | 'parse'> {
-  readonly resource: string;
-  /** The verb that names the failed action in the error message, if there is no quorum. */
-  readonly action: string;
-  /**
-   * Returns true if the answers from a quorum already decide the result, so that there is no need to wait for more. By
-   * default, the request waits for every instance that isn't slow.
-   */
-  readonly isEnough?: (answers: readonly Answer[]) => boolean;
-}
-
-/** Like `askAll`, but requires a quorum. @throws LockUnavailable if there are too few valid answers */
-export async function askQuorum<Answer>(
-  context: QuorumContext,
-  { resource, action, request, parse, isEnough }: QuorumRequest<Answer>,
-): Promise<readonly Answer[]> {
-  const { batchers, quorum, settings } = context;
-  const votes: (Vote | undefined)[] = [];
-  const startMs = settings.world.monotonicMs();
-  const answers = await askAll(context, {
-    request,
-    ttlMs: settings.maxTtlMs,
-    parse: (reply, instance) => {
-      const answer = parse(reply, instance);
-      votes[instance] = answer === undefined ? parseVote(reply) : ANSWERED_VOTE;
-      return answer;
-    },
-    isEnough: (all) => all.length >= quorum.votes && isEnough?.(all) === true,
-  });
-  if (answers.length >= quorum.votes) return answers;
-  const afterMs = Math.round(settings.world.monotonicMs() - startMs);
-  const verdicts = batchers.map(({ instance }, index) =>
-    verdictOf(
-      instance,
-      votes[index] === ANSWERED_VOTE ? UNANSWERED_VOTE : (votes[index] ?? { kind: 'timed-out', afterMs }),
-    ),
-  );
-  throw new LockUnavailable({
-    resources: [resource],
-    reason: 'refused',
-    verdicts,
-    quorum: quorum.votes,
-    attempts: 1,
-    action,
-  });
-}
-
-const ANSWERED_VOTE: Vote = { kind: 'granted', token: 0 };
-/**
- * The verdict that is substituted for an instance that gave a valid answer. Despite its name, it is used because the
- * error message doesn't list an `unanswered` instance as failing.
- */
-const UNANSWERED_VOTE = { kind: 'unanswered' } as const;
-const KEEP_ALIVE_TIMER_OPTIONS = { keepsAlive: true };

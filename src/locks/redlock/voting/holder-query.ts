@@ -4,7 +4,7 @@ import type { ResourceKeys } from '../core/key.ts';
 import type { Quorum } from '../core/quorum.ts';
 import { holderQueryRequest } from '../core/request.ts';
 import { extractLabel } from '../failure/holder.ts';
-import { askQuorum } from './ask-all.ts';
+import { askQuorum } from './ask-quorum.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
 /** The holder of a lock, as {@link Redlock.inspect} found it. The lock may have changed hands since. */
@@ -61,7 +61,7 @@ export function listPossibleHolders(
     }));
 }
 
-function parseHolderReport(answer: unknown): HolderReport | undefined {
+export function parseHolderReport(answer: unknown): HolderReport | undefined {
   const [word, value = '', token, leftMs, readers] = Array.isArray(answer) ? answer.map(textOf) : [];
   if (word !== 'holder') return word === 'free' ? 'free' : undefined;
   const remainingMs = toNumber(leftMs) < 0 ? Number.POSITIVE_INFINITY : toNumber(leftMs);

@@ -2,58 +2,69 @@
  * Finds out whether a holder or an outage has kept a caller from its lock. The caller's own last round doesn't always say: it
  * may be old, or the caller may have waited in a queue without ever asking.
  */
-import { isHealthyVerdict, type LockUnavailable, type Verdict } from '../error.ts';
+import { isQuorum } from '../core/quorum.ts';
+import { holderQueryRequest } from '../core/request.ts';
+import { isHealthyVerdict, type Verdict } from '../error.ts';
 import { parseHolder } from '../failure/holder.ts';
-import { findPossibleHolders } from '../voting/holder-query.ts';
-import { verdictOf } from '../voting/verdict.ts';
-import type { Caller } from './caller.ts';
+import { runQuery, toVerdicts } from '../voting/ask-quorum.ts';
+import { listPossibleHolders, parseHolderReport } from '../voting/holder-query.ts';
+import type { Blocker, Caller } from './caller.ts';
 import type { TurnHolder } from './local-queue.ts';
 
-const KEY_ERROR = /\b(WRONGTYPE|NOPERM)\b/;
-
-/** Adds what the servers' health says to what the caller and whoever is ahead of it know. */
-export function withServerHealth(caller: Caller, ahead: TurnHolder | undefined): TurnHolder {
+/** Combines the servers' health with what the caller and whoever is ahead of it know. It sends nothing. */
+export function inferBlocker(caller: Caller, ahead: TurnHolder | undefined): Blocker {
   const holder = ahead?.describeHolder();
-  return {
-    describeHolder: () => holder,
-    describeOutage: () => {
-      // Nobody asks for a lock while it is held in this process, so a refusal from before the call may be out of date.
-      const hasEvidence = holder !== undefined || caller.unavailableReason !== 'queued';
-      const maxAgeMs = hasEvidence ? caller.waitedMs : Number.POSITIVE_INFINITY;
-      return ahead?.describeOutage?.() ?? caller.describeOutage() ?? findOutage(caller, maxAgeMs);
-    },
-  };
+  // Nobody asks for a lock while it is held in this process, so a refusal from before the call may be out of date.
+  const hasEvidence = holder !== undefined || caller.unavailableReason !== 'queued';
+  const maxAgeMs = hasEvidence ? caller.waitedMs : Number.POSITIVE_INFINITY;
+  return { holder, outage: findKnownOutage(caller, ahead) ?? findOutageInHealth(caller, maxAgeMs) };
 }
 
-/** Asks the servers who holds the lock. If too few of them can tell, that is the outage. */
-export async function askForBlocker(caller: Caller, ahead: TurnHolder | undefined): Promise<TurnHolder> {
-  if ((ahead?.describeOutage?.() ?? caller.describeOutage()) !== undefined)
-    return withServerHealth(caller, ahead);
+/**
+ * Asks the servers who holds the lock, for one instance timeout at most. If too few of them can tell, that is the outage.
+ * @throws the signal's reason if it aborts
+ */
+export async function askForBlocker(caller: Caller, ahead: TurnHolder | undefined): Promise<Blocker> {
+  if (findKnownOutage(caller, ahead) !== undefined) return inferBlocker(caller, ahead);
+  const { context, cancellation } = caller;
   const known = ahead?.describeHolder() ?? caller.describeHolder();
-  return findPossibleHolders(caller.context, caller.keys[0]!).then(
-    ([found]) => {
-      const holder = known ?? (found && parseHolder(found.value, found.remainingMs));
-      return holder === undefined ? withServerHealth(caller, ahead) : { describeHolder: () => holder };
-    },
-    ({ verdicts }: LockUnavailable) => ({ describeHolder: () => undefined, describeOutage: () => verdicts }),
-  );
+  const askedAtMs = context.settings.world.monotonicMs();
+  const { answers, failures } = await runQuery(context, {
+    request: holderQueryRequest(caller.keys[0]!),
+    parse: parseHolderReport,
+    cancellation,
+    awaitsSlowReplies: false,
+  });
+  cancellation.throwIfCancelled();
+  if (!isQuorum(context.quorum, answers.length)) {
+    const unexpected = context.batchers.map(({ health }, index) =>
+      failures[index]?.kind === 'timed-out' && health.expectsLateReply(askedAtMs)
+        ? undefined
+        : failures[index],
+    );
+    return { holder: known, outage: asOutage(caller, toVerdicts(context, unexpected)) };
+  }
+  const [found] = listPossibleHolders(answers, context.quorum);
+  const holder = known ?? (found && parseHolder(found.value, found.remainingMs));
+  return holder === undefined ? inferBlocker(caller, ahead) : { holder, outage: undefined };
 }
 
-/** Whether the servers' health shows an outage that may only concern another lock's key. Only asking them can tell. */
-export function mayBeOtherKeysOutage(caller: Caller): boolean {
-  const verdicts = findOutage(caller, Number.POSITIVE_INFINITY) ?? [];
-  return verdicts.some((verdict) => verdict.kind === 'down' && KEY_ERROR.test(verdict.cause.message));
+function findKnownOutage(caller: Caller, ahead: TurnHolder | undefined): Blocker['outage'] {
+  return ahead?.describeOutage?.() ?? caller.describeOutage();
 }
 
-/** Returns each server's verdict if too few of them work for a quorum. */
-function findOutage(caller: Caller, maxAgeMs: number): readonly Verdict[] | undefined {
+function findOutageInHealth(caller: Caller, maxAgeMs: number): Blocker['outage'] {
   const { context, options, unavailableReason, verdicts: own } = caller;
   if (unavailableReason === 'too-late') return undefined;
-  const verdicts = context.batchers.map(({ instance, health }, index) => {
+  const votes = context.batchers.map(({ health }, index) => {
     // A call that doesn't wait has only just got its answers.
     const isCurrent = options.waitMs === 0 && own[index]?.kind !== 'unanswered';
-    const failure = isCurrent ? undefined : health.describeFailure(maxAgeMs);
-    return verdictOf(instance, failure ?? own[index] ?? { kind: 'unanswered' });
+    return isCurrent ? own[index] : (health.describeFailure(maxAgeMs) ?? own[index]);
   });
-  return verdicts.filter(isHealthyVerdict).length < context.quorum.votes ? verdicts : undefined;
+  return asOutage(caller, toVerdicts(context, votes));
+}
+
+/** Returns the verdicts if too few servers work for a quorum. */
+function asOutage({ context }: Caller, verdicts: readonly Verdict[]): Blocker['outage'] {
+  return isQuorum(context.quorum, verdicts.filter(isHealthyVerdict).length) ? undefined : verdicts;
 }

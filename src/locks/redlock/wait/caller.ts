@@ -63,6 +63,13 @@ export interface CallerParams {
   readonly isCampaign?: boolean;
 }
 
+/** The reason why a caller hasn't got its lock, as far as it is known. An outage takes precedence. */
+export interface Blocker {
+  readonly holder: BlockingHolder | undefined;
+  /** Each server's verdict, if too few of them work for a quorum. */
+  readonly outage: readonly Verdict[] | undefined;
+}
+
 /** How to wait between two rounds. */
 export interface Pause {
   readonly waker: Waker | undefined;
@@ -167,8 +174,8 @@ export class Caller implements TurnHolder, WaitLimits {
     this.cancellation.throwIfCancelled();
   }
 
-  async awaitReconnect(blocker: TurnHolder): Promise<void> {
-    await this.services.outage.untilReconnected(this, () => this.#watchOutage(this.#nowMs(), blocker));
+  async awaitReconnect(findBlocker: () => Blocker): Promise<void> {
+    await this.services.outage.untilReconnected(this, () => this.#watchOutage(this.#nowMs(), findBlocker()));
     this.cancellation.throwIfCancelled();
   }
 
@@ -203,14 +210,11 @@ export class Caller implements TurnHolder, WaitLimits {
     return isContended({ reason, verdicts, quorum: this.context.quorum.votes }) ? undefined : verdicts;
   }
 
-  /**
-   * Builds the error from the replies so far. A round may be decided before all instances have replied.
-   * @param blocker whoever the caller has waited for. If an outage holds that one up, it is this caller's reason too
-   */
-  createError(blocker: TurnHolder | undefined): LockUnavailable {
+  /** Builds the error from the replies so far. A round may be decided before all instances have replied. */
+  createError(blocker: Blocker | undefined): LockUnavailable {
     const { context, resources, attempts } = this;
     const isClosed = areClientsClosed(context);
-    const outage = blocker?.describeOutage?.();
+    const outage = blocker?.outage;
     const verdicts = outage ?? this.#lastRound?.verdicts ?? [];
     const evidence = {
       reason: isClosed || outage !== undefined ? 'refused' : this.unavailableReason,
@@ -222,7 +226,7 @@ export class Caller implements TurnHolder, WaitLimits {
       advice: buildAdvice(evidence.verdicts, context.quorum),
       missing: this.services.recovery.listMissingInstances(this.keys[0]!.lock),
     };
-    const holder = blocker?.describeHolder() ?? this.describeHolder();
+    const holder = blocker?.holder ?? this.describeHolder();
     return new LockUnavailable({ ...evidence, resources, attempts, holder, ...help });
   }
 
@@ -250,10 +254,10 @@ export class Caller implements TurnHolder, WaitLimits {
   }
 
   /** Keeps track of how long an outage has held the caller up, so that a long one is reported. */
-  #watchOutage(seenAtMs: number, blocker?: TurnHolder): void {
+  #watchOutage(seenAtMs: number, blocker?: Blocker): void {
     // Replies that keep coming too late for the TTL block a caller as much as an outage does.
     const verdicts =
-      this.unavailableReason === 'too-late' ? this.verdicts : (blocker ?? this).describeOutage?.();
+      this.unavailableReason === 'too-late' ? this.verdicts : (blocker?.outage ?? this.describeOutage());
     if (verdicts === undefined) this.#outageSinceMs = undefined;
     else
       this.services.outage.warnIfLong((this.#outageSinceMs ??= seenAtMs), verdicts, () =>

@@ -121,6 +121,44 @@ describe.each(KINDS)('%s', (_kind, names, options) => {
     expect(await contend(fixture, locks)).toEqual([expected]);
   });
 
+  describe.each(['this process', 'another process'])('on a cluster, held by %s', (holder) => {
+    /** Starts a call, and lets the fault begin while it waits. */
+    async function giveUp(fault: keyof typeof FAULTS, waitMs: number, abortAfterMs = 60_000) {
+      const { trueClock, node, pod, pause } = serviceFixture();
+      const connect = () => pod({}, (instance) => ({ ...instance, isCluster: true }));
+      const locks = connect();
+      await (holder === 'this process' ? locks : connect()).acquire(names, { ...options, shared: false });
+      const controller = new AbortController();
+      void pause(abortAfterMs).then(() => controller.abort());
+      void pause(10).then(() => FAULTS[fault](node));
+      const call = locks.acquire(names, { ...options, waitMs, signal: controller.signal });
+      return advanceUntilSettled(trueClock, call, 10);
+    }
+
+    it('reports a stall within one instance timeout after waitMs', async () => {
+      const { value, tookMs } = await giveUp('frozen', 100);
+      expect(value).toMatchObject({ isContention: false, message: expect.stringContaining('no answer') });
+      expect(tookMs).toBeLessThanOrEqual(300);
+    });
+
+    it.each([
+      [100, 150],
+      [5_000, 1_200],
+    ])(
+      'with waitMs %i, rejects at once if its signal aborts after %i ms of a stall',
+      async (waitMs, tookMs) => {
+        expect(await giveUp('frozen', waitMs, tookMs)).toMatchObject({
+          value: { name: 'AbortError' },
+          tookMs,
+        });
+      },
+    );
+
+    it('reports contention if every reply takes longer than the instance timeout', async () => {
+      expect((await giveUp('distant', 2_000)).value).toMatchObject({ isContention: true });
+    });
+  });
+
   it.each<[keyof typeof FAULTS, string[]]>([
     ['dead', ['ECONNREFUSED']],
     ['frozen', ['no answer within']],

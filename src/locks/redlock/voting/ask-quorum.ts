@@ -1,0 +1,81 @@
+/** Sends a query that a quorum must answer, and keeps track of why instances have failed to. */
+import { parseVote, type Vote } from '../core/vote.ts';
+import { LockUnavailable, type Verdict } from '../error.ts';
+import { askAll, type BroadcastRequest } from './ask-all.ts';
+import type { QuorumContext } from './quorum-context.ts';
+import { verdictOf } from './verdict.ts';
+
+export interface Query<Answer> extends Omit<BroadcastRequest<Answer>, 'ttlMs' | 'isEnough'> {
+  /**
+   * Returns true if the answers from a quorum already decide the result, so that there is no need to wait for more. By
+   * default, the query waits for every instance that isn't slow.
+   */
+  readonly isEnough?: (answers: readonly Answer[]) => boolean;
+}
+
+export interface QueryResult<Answer> {
+  readonly answers: readonly Answer[];
+  /** Each instance's failure, or undefined if it has given a valid answer. */
+  readonly failures: readonly (Vote | undefined)[];
+}
+
+/** A query about one resource. */
+export interface QuorumRequest<Answer> extends Query<Answer> {
+  readonly resource: string;
+  /** The verb that names the failed action in the error message, if there is no quorum. */
+  readonly action: string;
+}
+
+/** Never rejects. */
+export async function runQuery<Answer>(
+  context: QuorumContext,
+  query: Query<Answer>,
+): Promise<QueryResult<Answer>> {
+  const { allInstances, quorum, settings } = context;
+  const answered = new Set<number>();
+  const errors = new Map<number, Vote>();
+  const startMs = settings.world.monotonicMs();
+  const answers = await askAll(context, {
+    ...query,
+    ttlMs: settings.maxTtlMs,
+    parse: (reply, instance) => {
+      const answer = query.parse(reply, instance);
+      if (answer === undefined) errors.set(instance, parseVote(reply));
+      else answered.add(instance);
+      return answer;
+    },
+    isEnough: (all) => all.length >= quorum.votes && query.isEnough?.(all) === true,
+  });
+  const timeout: Vote = { kind: 'timed-out', afterMs: Math.round(settings.world.monotonicMs() - startMs) };
+  const failures = allInstances.map((index) =>
+    answered.has(index) ? undefined : (errors.get(index) ?? timeout),
+  );
+  return { answers, failures };
+}
+
+/** @throws LockUnavailable if fewer than a quorum give a valid answer */
+export async function askQuorum<Answer>(
+  context: QuorumContext,
+  { resource, action, ...query }: QuorumRequest<Answer>,
+): Promise<readonly Answer[]> {
+  const quorum = context.quorum.votes;
+  const { answers, failures } = await runQuery(context, query);
+  if (answers.length >= quorum) return answers;
+  const verdicts = toVerdicts(context, failures);
+  throw new LockUnavailable({
+    resources: [resource],
+    reason: 'refused',
+    verdicts,
+    quorum,
+    attempts: 1,
+    action,
+  });
+}
+
+/** An instance without a vote, as after a query that it has answered, has the public verdict `unanswered`. */
+export function toVerdicts(
+  { batchers }: QuorumContext,
+  votes: readonly (Vote | Verdict | undefined)[],
+): readonly Verdict[] {
+  return batchers.map(({ instance }, index) => verdictOf(instance, votes[index] ?? { kind: 'unanswered' }));
+}
