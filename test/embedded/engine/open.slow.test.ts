@@ -43,6 +43,7 @@ describe('an engine with a data directory', () => {
   it('throws DirectoryInUse if another engine has the directory open', async () => {
     const first = await Engine.open({ dir });
     await expect(Engine.open({ dir })).rejects.toThrow(DirectoryInUse);
+    await expect(Engine.open({ dir })).rejects.toThrow(/in this process: .* globalThis/);
     await first.close();
     await (await Engine.open({ dir })).close();
   });
@@ -174,6 +175,7 @@ describe('an engine with a data directory', () => {
       child.once('exit', () => reject(new Error(errors)));
     });
     await expect(Engine.open({ dir: data })).rejects.toThrow(DirectoryInUse);
+    await expect(Engine.open({ dir: data })).rejects.toThrow('engine or server: stop it');
     await new Promise((resolve) => {
       child.once('exit', resolve);
       child.kill('SIGKILL');

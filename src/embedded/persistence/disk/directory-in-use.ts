@@ -9,8 +9,14 @@ export class DirectoryInUse extends Error {
   /** @deprecated Use `dir`. */
   readonly folder: string;
 
-  constructor(dir: string) {
-    super(`${dir} is in use by another running engine or server: stop it, or choose a different directory`);
+  constructor(dir: string);
+  /** @internal */
+  constructor(dir: string, isOwnProcess: boolean);
+  constructor(dir: string, isOwnProcess = false) {
+    const advice = isOwnProcess
+      ? ' in this process: close that engine first. If a dev server reloads your module, keep the promise from Engine.open in globalThis'
+      : ': stop it, or choose a different directory';
+    super(`${dir} is in use by another running engine or server${advice}`);
     this.dir = dir;
     this.folder = dir;
   }

@@ -7,6 +7,13 @@ import { pathExists } from '../disk/path-exists.ts';
 import { type LivenessSocket, openLivenessSocket } from './liveness-socket.ts';
 import { entryPath, listClaimIds, lockFileIdentity, RENEW_INTERVAL_MS } from './lock-files.ts';
 
+const OWN_CLAIMS_KEY = Symbol.for('tidelock.directory-claims');
+
+/** Returns the IDs of the claims that any copy of this module has made in this thread. Only for error messages. */
+export function ownClaimIds(): Set<string> {
+  return ((process as { [OWN_CLAIMS_KEY]?: Set<string> })[OWN_CLAIMS_KEY] ??= new Set());
+}
+
 export class DirectoryClaim {
   readonly id: string;
   readonly directory: string;
@@ -47,6 +54,7 @@ export class DirectoryClaim {
     this.#socket = socket;
     this.#path = entryPath(directory, id, 'lock');
     this.#createLockFile();
+    ownClaimIds().add(id);
     this.#renewTimer = world.setTimer(() => this.#renew(), RENEW_INTERVAL_MS);
   }
 
@@ -81,6 +89,7 @@ export class DirectoryClaim {
   async release(): Promise<void> {
     if (this.#state === 'released') return;
     this.#state = 'released';
+    ownClaimIds().delete(this.id);
     this.#renewTimer?.cancel();
     try {
       realDisk.remove(this.#path).runSync();

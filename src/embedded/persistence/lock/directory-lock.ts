@@ -20,7 +20,7 @@ import { DirectoryInUse } from '../disk/directory-in-use.ts';
 import { type Disk, realDisk, removeRecursively } from '../disk/disk.ts';
 import { isDirectory } from '../disk/path-exists.ts';
 import { TEMPORARY_FILE_PATTERN } from '../disk/save-file.ts';
-import { DirectoryClaim } from './directory-claim.ts';
+import { DirectoryClaim, ownClaimIds } from './directory-claim.ts';
 import { hasLegacyOwner } from './liveness-socket.ts';
 import { entryPath, listClaimIds, RENEW_INTERVAL_MS } from './lock-files.ts';
 import { LockGuardedDisk } from './lock-guarded-disk.ts';
@@ -104,7 +104,7 @@ async function waitForOtherOwners(
       const maxPolls = MAX_POLLS_BY_STATE[state];
       // If several processes start at the same time, the one with the smallest ID wins, and the others back off.
       if (maxPolls !== undefined && (id < claim.id || ++known.livePolls > maxPolls))
-        throw new DirectoryInUse(claim.directory);
+        throw new DirectoryInUse(claim.directory, ownClaimIds().has(id));
     }
     if ([...states.values()].every((state) => state === 'dead' || state === 'silent')) return states;
     await new Promise<void>((resolve) =>
