@@ -8,6 +8,7 @@ import { parseRequest } from '../lock-request.ts';
 import type { LockOptions } from '../option.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
 import { sleep, wakerOf, withoutKeepAlive } from '../scheduling/sleep.ts';
+import { runOutsideTrace } from '../telemetry/outside-trace.ts';
 import { type LockCallback, withLockScope } from '../using.ts';
 import type { LockHolder } from '../voting/holder-query.ts';
 import { areClientsClosed } from '../voting/quorum-context.ts';
@@ -64,10 +65,12 @@ export class Election {
     signal?.addEventListener('abort', resign, { once: true });
     const leave = () => this.#leave('close()');
     locks.shutdown.elections.add(leave);
-    this.#campaignPromise = this.#campaign(callback, lockOptions, onError).finally(() => {
-      signal?.removeEventListener('abort', resign);
-      locks.shutdown.elections.delete(leave);
-    });
+    this.#campaignPromise = runOutsideTrace(() => this.#campaign(callback, lockOptions, onError)).finally(
+      () => {
+        signal?.removeEventListener('abort', resign);
+        locks.shutdown.elections.delete(leave);
+      },
+    );
   }
 
   /** Whether this process is the leader right now. */
