@@ -40,3 +40,8 @@ export function isCrossSlotError(error: unknown): boolean {
 export function isKeyError({ message }: Error): boolean {
   return /\bWRONGTYPE\b|\bNOPERM\b.* to access .*\bkeys?\b/.test(message);
 }
+
+/** Whether the server has closed an established connection. node-redis's error for an orderly close has no code. */
+export function isConnectionReset({ code, message }: NodeJS.ErrnoException): boolean {
+  return code === 'ECONNRESET' || code === 'EPIPE' || message === 'Socket closed unexpectedly';
+}

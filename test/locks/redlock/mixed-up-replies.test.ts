@@ -143,8 +143,14 @@ it("no lock or fence takes another command's reply for its own, and they work ag
 });
 
 it("a mismatch is an outage, whose message names the cause and the remedy, but doesn't quote the reply", async () => {
-  const { pod, trueClock } = serviceFixture();
-  const locks = pod({}, (instance) => ({ ...instance, evaluate: async () => 'secret' }));
+  const { trueClock, pod } = serviceFixture();
+  let isMixingUp = false;
+  const locks = pod({}, (instance) => ({
+    ...instance,
+    evaluate: (...call) => (isMixingUp ? 'a secret' : instance.evaluate(...call)),
+  }));
+  await locks.acquire('other');
+  isMixingUp = true;
   const { value } = await advanceUntilSettled(trueClock, locks.tryAcquire('a'));
   expect(value).toMatchObject({ isContention: false, message: expect.stringMatching(MISMATCH) });
   expect(String(value)).not.toMatch(/secret|mock/);

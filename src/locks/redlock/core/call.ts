@@ -19,16 +19,25 @@ export interface ScriptCall {
   readonly onDiskWithinMs?: number | undefined;
 }
 
+export interface CalledInstance extends Instance {
+  /** Whether a reply has had its tag, which proves that the client is real and authenticated. Only for error messages. */
+  hasRunScript?: boolean;
+}
+
 /** A reply without its tag, or an error. */
 export type CallResult = number | string | Error;
 
 /** Calls `settle` once. Returns true if that will happen asynchronously. */
 export function evalScript(
-  instance: Instance,
+  instance: CalledInstance,
   { script, keys, args, tag, signal, onDiskWithinMs: timeoutMs }: ScriptCall,
   settle: (result: CallResult) => void,
 ): boolean {
-  const onReply = (reply: unknown) => settle(removeTag(reply, tag) ?? explainMissingTag(instance, reply));
+  const onReply = (reply: unknown) => {
+    const result = removeTag(reply, tag);
+    if (result !== undefined) instance.hasRunScript = true;
+    settle(result ?? explainMissingTag(instance, reply));
+  };
   let reply: unknown;
   try {
     reply =
@@ -47,12 +56,12 @@ export function evalScript(
   return false;
 }
 
-/** A client that can't subscribe may be a fake, so the message then names both causes. */
-function explainMissingTag(instance: Instance, reply: unknown): Error {
+/** A client that has yet to run a script may be a fake, so the message then names both causes. */
+function explainMissingTag(instance: CalledInstance, reply: unknown): Error {
   if (isError(reply)) return reply;
   if (reply === undefined) return unexpectedReplyError(reply);
   const mismatch = new MismatchedReply();
-  if (instance.subscribe !== undefined) return mismatch;
+  if (instance.hasRunScript === true) return mismatch;
   const shown = typeof reply === 'number' ? reply : '…';
   return new Error(`${unexpectedReplyError(shown).message}. Otherwise, ${mismatch.message}`);
 }

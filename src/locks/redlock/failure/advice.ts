@@ -3,7 +3,8 @@
  * how long that will take.
  */
 
-import { isReadOnlyError, isSlotMigrationError } from '../../../client/normalise-reply.ts';
+import { isConnectionReset, isReadOnlyError, isSlotMigrationError } from '../../../client/normalise-reply.ts';
+import type { CalledInstance } from '../core/call.ts';
 import type { Quorum } from '../core/quorum.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -18,6 +19,12 @@ export const SKIP_GRACE_ADVICE =
   "If two holders would only waste work, restart: 'nothing' turns the grace period off";
 const READ_ONLY_ADVICE =
   'The client is connected to a replica, perhaps a master that was demoted. Connect it to the current master';
+/** Redis disconnects an unauthenticated client that sends a long command, such as a script, instead of answering NOAUTH. */
+const PASSWORD_ADVICE =
+  'The connection was reset before the first reply. Check whether Redis requires a password or TLS';
+export const REENTRANT_ADVICE =
+  'That is this process. If these calls are nested, both need reentrant: true and the same Redlock object. ' +
+  'Keep it in globalThis if your module is loaded more than once';
 const MIGRATING_ADVICE =
   'Its hash slot is moving to another node, and grants new locks again when that is finished';
 
@@ -56,14 +63,26 @@ export function describeMove(verdicts: readonly Verdict[], leftMs: number): stri
 }
 
 /** Returns the sentences to append to the error's message. */
-export function buildAdvice(verdicts: readonly Verdict[], quorum: Quorum): readonly string[] {
+export function buildAdvice(
+  verdicts: readonly Verdict[],
+  quorum: Quorum,
+  instances: readonly CalledInstance[],
+): readonly string[] {
   const leftMs = graceLeftMs(verdicts, quorum);
   const errors = verdicts.flatMap((verdict) => (verdict.kind === 'down' ? [verdict.cause] : []));
   if (errors.some(isReadOnlyError)) return [READ_ONLY_ADVICE];
   if (errors.some(isSlotMigrationError)) return [MIGRATING_ADVICE];
-  if (leftMs === 0) return [];
+  const mayNeedPassword = verdicts.some(
+    (verdict, index) => !instances[index]?.hasRunScript && wasReset(verdict),
+  );
+  if (leftMs === 0) return mayNeedPassword ? [PASSWORD_ADVICE] : [];
   const move = describeMove(verdicts, leftMs);
   if (move !== undefined) return [move];
   const advice = `Redis may have lost locks that are still held, so it grants new ones again in ${Math.ceil(leftMs / 1_000)} s`;
   return [advice, ...(leftMs > LONG_GRACE_MS ? [LONG_GRACE_ADVICE] : []), SKIP_GRACE_ADVICE];
+}
+
+function wasReset(verdict: Verdict): boolean {
+  if (verdict.kind === 'down' && isConnectionReset(verdict.cause)) return true;
+  return verdict.connectionError !== undefined && isConnectionReset(verdict.connectionError);
 }

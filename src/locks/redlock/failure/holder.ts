@@ -31,6 +31,11 @@ export function parseHolder(value: string, remainingMs: number): BlockingHolder 
   };
 }
 
+/** @param processLabel a process's encoded default label */
+export function isHeldByProcess({ host, pid }: BlockingHolder, processLabel: string): boolean {
+  return `${host}:${pid}` === decode(processLabel);
+}
+
 /** Returns a sentence for an error message. Another process has chosen the strings, so they are quoted. */
 export function describeBlockingHolder({ label, host, pid, remainingMs }: BlockingHolder): string {
   const hasOwnLabel = label !== '' && label !== `${host}:${pid}`;

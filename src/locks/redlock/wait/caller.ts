@@ -1,8 +1,8 @@
 /** One call for a lock, until it is granted or refused: how long it may still wait, and what the instances last said. */
 import type { ResourceKeys } from '../core/key.ts';
 import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from '../error.ts';
-import { buildAdvice, graceLeftMs } from '../failure/advice.ts';
-import type { BlockingHolder } from '../failure/holder.ts';
+import { buildAdvice, graceLeftMs, REENTRANT_ADVICE } from '../failure/advice.ts';
+import { type BlockingHolder, isHeldByProcess } from '../failure/holder.ts';
 import type { ResolvedLockOptions } from '../option.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
 import { sleep, type Waker } from '../scheduling/sleep.ts';
@@ -222,11 +222,17 @@ export class Caller implements TurnHolder, WaitLimits {
       quorum: context.quorum.votes,
       isSplit: this.splitVotes.count > MAX_SPLIT_VOTE_RETRIES && this.options.waitMs === 0,
     };
-    const help = !isContended(evidence) && {
-      advice: buildAdvice(evidence.verdicts, context.quorum),
-      missing: this.services.recovery.listMissingInstances(this.keys[0]!.lock),
-    };
     const holder = blocker?.holder ?? this.describeHolder();
+    const help = isContended(evidence)
+      ? { advice: this.#mayWaitForItself(holder) ? [REENTRANT_ADVICE] : [] }
+      : {
+          advice: buildAdvice(
+            evidence.verdicts,
+            context.quorum,
+            context.batchers.map(({ instance }) => instance),
+          ),
+          missing: this.services.recovery.listMissingInstances(this.keys[0]!.lock),
+        };
     return new LockUnavailable({ ...evidence, resources, attempts, holder, ...help });
   }
 
@@ -251,6 +257,12 @@ export class Caller implements TurnHolder, WaitLimits {
       waitedMs: this.waitedMs,
       verdicts: error instanceof LockUnavailable ? error.verdicts : (this.#lastRound?.verdicts ?? []),
     }));
+  }
+
+  /** The outer call may use another copy of this module, so only the holder's process can be compared. */
+  #mayWaitForItself(holder: BlockingHolder | undefined): boolean {
+    if (!this.options.reentrant || this.unavailableReason === 'queued' || holder === undefined) return false;
+    return isHeldByProcess(holder, this.context.settings.processLabel);
   }
 
   /** Keeps track of how long an outage has held the caller up, so that a long one is reported. */

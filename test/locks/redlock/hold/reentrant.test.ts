@@ -103,3 +103,23 @@ describe('a reentrant lock', () => {
     });
   });
 });
+
+it.each([0, 100])(
+  'says that its own process is the holder if the outer call uses another Redlock (waitMs %i)',
+  async (waitMs) => {
+    const { client, trueClock, nodes } = quorumFixture(1);
+    const refusalOf = (name: string) =>
+      client()
+        .acquire(name, { ...REENTRANT, waitMs })
+        .catch(String);
+    const nested = client().using('a', { ...REENTRANT, label: 'outer' }, () => refusalOf('a'));
+    expect((await advanceUntilSettled(trueClock, nested)).value).toMatch(
+      /this process.* same Redlock object/,
+    );
+
+    nodes[0]!.engine.call('SET', 'lock:{b}', 'name@web-7:42|1', 'PX', 5_000);
+    expect((await advanceUntilSettled(trueClock, refusalOf('b'))).value).toMatch(
+      /process 42 on "web-7".* left$/,
+    );
+  },
+);
