@@ -10,6 +10,7 @@ import { redactAuthArguments } from '../base/input/credentials.ts';
 import { WeakListeners } from '../base/structs/weak-listeners.ts';
 import type { World } from '../base/world.ts';
 import { hasMethod } from './transport/has-method.ts';
+import { addSharedListener } from './transport/shared-listener.ts';
 
 /** The event emitter interface that all client libraries implement. */
 export interface Emitter {
@@ -81,19 +82,23 @@ export class ConnectionWatch {
 
   listenTo(client: Emitter, { findCloseError, listNodes }: WatchOptions): void {
     // `errorMonitor` doesn't count as a listener, so unhandled errors still crash the process or get logged as usual.
-    client.on(errorMonitor, (error) => {
+    addSharedListener(client, errorMonitor, (error) => {
       this.lastError = isError(error)
         ? redactAuthArguments(ensureErrorMessage(error))
         : new Error(String(error));
     });
-    client.on('close', () => {
+    addSharedListener(client, 'close', () => {
       const error = findCloseError?.();
       if (isError(error)) this.lastError = ensureErrorMessage(error);
     });
-    client.on('ready', () => this.noteReady());
-    for (const event of END_EVENTS) client.on(event, () => this.endListeners.callAll());
+    addSharedListener(client, 'ready', () => this.noteReady());
+    for (const event of END_EVENTS) addSharedListener(client, event, () => this.endListeners.callAll());
     for (const each of [client, ...(listNodes?.() ?? [])]) this.watchReconnects(each);
-    client.on('+node', (node) => hasMethod(node, 'on') && this.watchReconnects(node as Emitter));
+    addSharedListener(
+      client,
+      '+node',
+      (node) => hasMethod(node, 'on') && this.watchReconnects(node as Emitter),
+    );
   }
 
   /** Also accepts the single clients inside a pool, a Sentinel client or a cluster, which may not forward their reconnects. */
@@ -103,17 +108,19 @@ export class ConnectionWatch {
     // A new client may replace one that is down. This runs after the request that is being sent, but before its reply.
     if (this.#isDisconnected) realQueueMicrotask(() => this.#onConnected());
     // Before node-redis 6.4, a Sentinel client reports no disconnect when it follows a planned failover.
-    client.on(
+    addSharedListener(
+      client,
       'topology-change',
       (change) => Object(change).type === 'MASTER_CHANGE' && this.#onDisconnected(),
     );
     for (const event of [...DISCONNECT_EVENTS, ...SWITCH_EVENTS])
-      client.on(event, () => this.#onDisconnected());
+      addSharedListener(client, event, () => this.#onDisconnected());
     for (const event of CONNECT_EVENTS)
-      client.on(event, () => {
+      addSharedListener(client, event, () => {
         this.#isInHandshake = this.#isDisconnected;
       });
-    for (const event of [...RECONNECT_EVENTS, ...SWITCH_EVENTS]) client.on(event, () => this.#onConnected());
+    for (const event of [...RECONNECT_EVENTS, ...SWITCH_EVENTS])
+      addSharedListener(client, event, () => this.#onConnected());
   }
 
   #onDisconnected(): void {

@@ -2,6 +2,7 @@
  * Counts handoffs. During maintenance, Redis Cloud sends a MOVING notification, and the client then switches to a new
  * connection without emitting any event.
  */
+import { addSharedListener } from '../transport/shared-listener.ts';
 import { socketOf } from './internals.ts';
 
 interface IoredisConnection {
@@ -18,7 +19,7 @@ export function createIoredisHandoffCounter(client: IoredisConnection): () => nu
     known = socketOf(client);
   };
   return () => {
-    if (!isListening) client.on('connect', noteSocket);
+    if (!isListening) addSharedListener(client, 'connect', noteSocket);
     else if (client.status === 'ready' && (known === undefined || socketOf(client) !== known)) count++;
     isListening = true;
     noteSocket();

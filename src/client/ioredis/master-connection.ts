@@ -8,6 +8,7 @@
 import { tryOrUndefined } from '../../base/error.ts';
 import type { ConnectionWatch } from '../connection-watch.ts';
 import { ReconnectLimit } from '../reconnect-limit.ts';
+import { addSharedListener } from '../transport/shared-listener.ts';
 import { selectedDatabaseOf } from './internals.ts';
 
 export interface RedirectableClient {
@@ -79,7 +80,7 @@ class MasterConnection {
     const db = selectedDatabaseOf(client);
     if (client.status !== 'ready' || db === undefined || !this.#limit.tryStart(nowMs)) return;
     if (this.#client === undefined)
-      for (const event of ['close', 'select']) client.on(event, () => this.#close());
+      for (const event of ['close', 'select']) addSharedListener(client, event, () => this.#close());
     this.#client = client;
     discard(this.#connecting);
     const duplicate = client.duplicate({ ...DUPLICATE_OPTIONS, db }) as RedirectableClient;

@@ -1,10 +1,12 @@
 /** Builds the methods of an `Instance` for a client of one server, which may be found through Sentinel. */
+
 import { createServerQueries } from '../appendfsync.ts';
 import { guardDirectCommands, type Send } from '../direct-command.ts';
 import type { Instance } from '../instance.ts';
 import { probeMethodsOf } from '../server-probe.ts';
 import { subscriptionMethodsOf } from '../subscriber.ts';
 import { createEvaluate } from '../transport/sender.ts';
+import { addSharedListener } from '../transport/shared-listener.ts';
 import { findBoundClient } from '../transport/wrapper.ts';
 import { createEvaluateOnDisk, withSingleConnection } from '../wait-aof.ts';
 import { BypassCheck } from './bypass-check.ts';
@@ -77,7 +79,7 @@ function connectionMethodsOf(client: SingleClient) {
     withdrawRequests: (reason: Error) => offlineRequests.withdraw(reason),
     evaluateOnDisk: createEvaluateOnDisk({
       withConnection: withSingleConnection({ evaluate, send }),
-      onLost: (callback) => watched.on('close', callback),
+      onLost: (callback) => addSharedListener(watched, 'close', callback),
       countHandoffs: createIoredisHandoffCounter(watched),
     }),
     ...createServerQueries(send),

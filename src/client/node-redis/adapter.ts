@@ -11,6 +11,7 @@ import { createChannelPrefixer, subscriptionMethodsOf } from '../subscriber.ts';
 import { hasMethod } from '../transport/has-method.ts';
 import { rawTransport } from '../transport/raw.ts';
 import { createEvaluate, type Transport } from '../transport/sender.ts';
+import { addSharedListener } from '../transport/shared-listener.ts';
 import { createEvaluateOnDisk, withSingleConnection } from '../wait-aof.ts';
 import { countNodeRedisHandoffs } from './handoff.ts';
 import {
@@ -254,7 +255,7 @@ function evaluateOnDiskOf(client: PlainClient, transport: Transport, send?: Send
       send: createSend(client, send),
     }),
     onLost: (callback) => {
-      for (const event of ['reconnecting', 'end']) client.on(event, callback);
+      for (const event of ['reconnecting', 'end']) addSharedListener(client, event, callback);
     },
     countHandoffs: countNodeRedisHandoffs,
   });

@@ -1,5 +1,7 @@
 /** Identifies a client's connections, and remembers which scripts and libraries have been sent on each of them. */
+
 import { hasMethod } from './has-method.ts';
+import { addSharedListener } from './shared-listener.ts';
 
 /** A socket, or any other object that is replaced when the client reconnects. */
 export type Connection = object;
@@ -21,7 +23,7 @@ export function currentConnection(client: object, identity = client): Connection
   if (known !== undefined) return known;
   const emitter = client as { on(event: string, listener: () => void): unknown };
   if (hasMethod(client, 'on'))
-    for (const event of LOSS_EVENTS) emitter.on(event, () => replaceConnection(identity));
+    for (const event of LOSS_EVENTS) addSharedListener(emitter, event, () => replaceConnection(identity));
   return replaceConnection(identity);
 }
 
