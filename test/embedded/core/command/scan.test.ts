@@ -62,9 +62,9 @@ describe('SCAN cursors', () => {
 
 describe('SCAN options', () => {
   it('default to COUNT 10 with no filter, and are parsed case-insensitively', () => {
-    expect(optionsOf('SCAN 0')).toEqual({
+    expect(optionsOf('SCAN 0')).toStrictEqual({
       count: 10,
-      accepts: undefined,
+      matchesPattern: undefined,
       type: undefined,
       omitsValues: false,
     });
