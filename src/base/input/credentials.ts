@@ -22,3 +22,23 @@ export function redactAuthArguments<Failure extends Error>(error: Failure): Fail
   }
   return error;
 }
+
+/** Redis quotes the first arguments of a command that it doesn't know, such as a disabled EVALSHA. */
+const QUOTED_ARGUMENTS_PATTERN = /, with args beginning with: .*/;
+
+/**
+ * Redacts the arguments of any command in a client's error, in place. They can be a password, or the locks of all the
+ * callers in a batch, who each get this error.
+ */
+export function redactArguments(error: Error): void {
+  const { lastNodeError, origin, previousErrors } = error as Error & Readonly<Record<string, unknown>>;
+  for (const each of [error, lastNodeError, origin, previousErrors].flat().map(Object)) {
+    if (each.command?.args !== undefined)
+      Reflect.set(each, 'command', { name: each.command.name, args: ['***'] });
+    // node-redis 3 has the arguments on the error itself.
+    if (each.args !== undefined) Reflect.set(each, 'args', ['***']);
+    if (!QUOTED_ARGUMENTS_PATTERN.test(each.message)) continue;
+    for (const field of ['stack', 'message'])
+      Reflect.set(each, field, String(each[field]).replace(QUOTED_ARGUMENTS_PATTERN, ''));
+  }
+}

@@ -16,9 +16,15 @@ export interface Snapshot {
 
 class CoreSnapshot implements Snapshot {
   readonly kind = 'snapshot';
-  readonly core: Core;
+  /** Private, so that a logged snapshot shows neither the password nor the data. */
+  readonly #core: Core;
+
   constructor(core: Core) {
-    this.core = core;
+    this.#core = core;
+  }
+
+  get core(): Core {
+    return this.#core;
   }
 }
 

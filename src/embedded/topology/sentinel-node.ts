@@ -57,6 +57,8 @@ export class SentinelNode {
       config,
       publish: (channel, message) => this.#core.pubsub.publish(bytes(channel), bytes(message)),
     });
+    // The monitor refers back to this node, which would make JSON.stringify throw.
+    Object.defineProperty(this, 'monitor', { enumerable: false });
     this.#commands = createSentinelCommandTable(this.monitor);
     this.#core = this.#newCore();
   }

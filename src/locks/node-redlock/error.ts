@@ -1,4 +1,5 @@
 /** The errors and statistics of the `redlock` package, built from the replies that tidelock's locks report. */
+
 import type { Cluster, Redis } from 'ioredis';
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
 import type { Quorum } from '../redlock/core/quorum.ts';
@@ -6,6 +7,7 @@ import type { Verdict } from '../redlock/error.ts';
 import { describeMove, graceLeftMs, SKIP_GRACE_ADVICE } from '../redlock/failure/advice.ts';
 import { describeVote } from '../redlock/failure/describe-vote.ts';
 import type { ReleaseVerdict } from '../redlock/failure/release-vote.ts';
+import { hideClients } from './inspect.ts';
 
 /** An ioredis client. */
 export type Client = Redis | Cluster;
@@ -58,6 +60,8 @@ export class ExecutionError extends Error {
     super(message, options);
     this.name = 'ExecutionError';
     this.attempts = attempts;
+    // Logs would grow with `retryCount`, and Node prints an uncaught error without the placeholders of `hideClients`.
+    Object.defineProperty(this, 'attempts', { enumerable: false });
   }
 }
 
@@ -132,8 +136,8 @@ export function statsOf(
   replies: readonly ServerVerdict[],
   resources: number,
 ): ExecutionStats {
-  const votesFor = new Set<Client>();
-  const votesAgainst = new Map<Client, Error>();
+  const votesFor = hideClients(new Set<Client>());
+  const votesAgainst = hideClients(new Map<Client, Error>());
   for (let index = 0; index < replies.length; index++) {
     const reply = replies[index]!;
     const client = clients[index]!;

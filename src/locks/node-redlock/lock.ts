@@ -1,4 +1,5 @@
 /** The `Lock` classes of redlock 5 and 4, as handles on a lock of tidelock. */
+
 import type { EventEmitter } from 'node:events';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import {
@@ -9,6 +10,7 @@ import {
   LockError,
   NO_QUORUM_MESSAGE,
 } from './error.ts';
+import type { INSPECT } from './inspect.ts';
 import type { FullSettings, Settings } from './settings.ts';
 
 /** A callback in the style of Node, which redlock 4 accepts besides returning a promise. */
@@ -31,6 +33,7 @@ export interface AcquiredLockState {
   readonly computeAttempts: () => ReadonlyArray<Promise<ExecutionStats>>;
   attempts?: ReadonlyArray<Promise<ExecutionStats>>;
   expiration: number;
+  readonly [INSPECT]: () => string;
 }
 
 /** The key of a lock's AcquiredLockState. The class has no private members, because tests use object literals as locks. */

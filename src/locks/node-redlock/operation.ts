@@ -30,6 +30,7 @@ import {
   UnconfirmedReleaseError,
 } from './error.ts';
 import { GraceWait } from './grace-wait.ts';
+import { INSPECT, inspectAsInternal } from './inspect.ts';
 import { ACQUIRED_STATE_KEY, type AcquiredLockState, Lock, type LockOwner, parseLockValue } from './lock.ts';
 import type { PlainQuorum } from './plain-quorum.ts';
 import {
@@ -362,6 +363,7 @@ export class Operation implements RetryPolicy {
       heldLock,
       computeAttempts,
       expiration: Math.floor(heldLock.expiresAtMs),
+      [INSPECT]: inspectAsInternal,
     };
     return new Lock(
       this.#redlock,

@@ -1,8 +1,10 @@
 /** The drop-in's `Redlock` class, with the methods of redlock 5 and redlock 4. */
+
 import { EventEmitter } from 'node:events';
 import { RealWorld } from '../../base/world.ts';
 import type { LockClient } from '../../client/lock/to-instance.ts';
 import * as errors from './error.ts';
+import { hideClients } from './inspect.ts';
 import * as locks from './lock.ts';
 import { checkDuration, Operation, UnfinishedReleases } from './operation.ts';
 import { type CallbackClient, getSharedQuorum } from './plain-quorum.ts';
@@ -64,7 +66,7 @@ export class Redlock extends EventEmitter {
   ) {
     super();
     this.on('error', () => {});
-    this.clients = new Set(clients as Iterable<errors.Client>);
+    this.clients = hideClients(new Set(clients as Iterable<errors.Client>));
     if (this.clients.size === 0)
       throw new Error('Redlock must be instantiated with at least one redis client.');
     const given: Record<string, unknown> = { ...settings, ...scripts };
@@ -76,6 +78,9 @@ export class Redlock extends EventEmitter {
     this.settings = initialSettings(settings);
     // Not a field, because the name would clash with the types of subclasses written for redlock 5.
     Object.assign(this, { servers: [...this.clients] });
+    // Every lock refers to this object, and loggers print whatever is enumerable, such as a client's password.
+    for (const key of ['servers', UNFINISHED_RELEASES_KEY])
+      Object.defineProperty(this, key, { enumerable: false });
   }
 
   // The overloads for redlock 4 are generic, so that a subclass can override just the signature of redlock 5.

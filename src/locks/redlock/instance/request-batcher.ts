@@ -6,7 +6,7 @@
 
 import { isError } from '../../../base/error.ts';
 import { realQueueMicrotask } from '../../../base/event-loop.ts';
-import { redactAuthArguments } from '../../../base/input/credentials.ts';
+import { redactArguments } from '../../../base/input/credentials.ts';
 import type { Instance, Unsubscribe } from '../../../client/instance.ts';
 import { isCrossSlotError, isReadOnlyError } from '../../../client/normalise-reply.ts';
 import { evalScript, type ScriptCall } from '../core/call.ts';
@@ -359,7 +359,7 @@ export class RequestBatcher {
   #onReply(flight: InFlightCall, record: string, reply: unknown): void {
     const prefix = this.#callPrefixOf(flight.batch[0]!.request);
     if (isError(reply)) {
-      redactAuthArguments(reply);
+      redactArguments(reply);
       nameMissingPermission(reply, Object.values(this.#options.scripts), this.#options.prefix);
       if (isReadOnlyError(reply)) this.instance.leaveReplica?.(this.#options.world.monotonicMs());
       if (record === this.#restartRecordKey && isCrossSlotError(reply)) this.#resendBySlot(flight);

@@ -1,0 +1,199 @@
+/** Applications log whatever tidelock gives them, so no public object or error may print a password or another caller's data. */
+import { createRequire } from 'node:module';
+import { inspect } from 'node:util';
+import { Redis as Upstash } from '@upstash/redis';
+import { Redis } from 'ioredis';
+import { pino } from 'pino';
+import { createClient } from 'redis';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Cluster, Engine, ReplicaSet } from '../src/index.ts';
+import DropIn from '../src/node-redlock.ts';
+import { type LockClient, MemoryFence, Redlock, redisFence, SqlFence } from '../src/redlock.ts';
+import { defineScript } from '../src/scripts.ts';
+
+const require = createRequire(import.meta.url);
+const password = 'made-up-password';
+const OTHER_CALLER = 'other-tenant';
+const TTL_MS = 30_000;
+const MAX_LOG_LENGTH = 12_000;
+
+function logWithPino(fields: object): string {
+  const lines: string[] = [];
+  pino({}, { write: (line) => lines.push(line) }).info(fields);
+  return lines.join('');
+}
+
+const LOGGERS: Readonly<Record<string, (value: unknown) => string>> = {
+  pino: (value) => logWithPino({ value }),
+  "pino's error serializer": (err) => logWithPino({ err }),
+  'JSON.stringify': (value) => JSON.stringify(value),
+  'util.inspect': (value) => inspect(value, { depth: null }),
+};
+
+function findLeaks(objects: Readonly<Record<string, unknown>>): readonly string[] {
+  return Object.entries(objects).flatMap(([name, value]) =>
+    Object.entries(LOGGERS).flatMap(([logger, log]) => {
+      expect(value, name).toBeTruthy();
+      try {
+        const line = log(value);
+        const leaks = [password, OTHER_CALLER].filter((secret) => line.includes(secret));
+        if (line.length > MAX_LOG_LENGTH) leaks.push(`${line.length} characters`);
+        return leaks.map((leak) => `${name}: ${logger} prints ${leak}`);
+      } catch {
+        return [`${name}: ${logger} throws`];
+      }
+    }),
+  );
+}
+
+async function errorOf(call: () => unknown): Promise<unknown> {
+  try {
+    await call();
+  } catch (error) {
+    return error;
+  }
+  throw new Error('the call should have failed');
+}
+
+function createEngine(): Engine {
+  const engine = new Engine({ password });
+  onTestFinished(() => engine.close());
+  return engine;
+}
+
+async function connectIoredis(Client: typeof Redis, engine: Engine): Promise<Redis> {
+  const { port } = await engine.listen();
+  const client = new Client({ host: '127.0.0.1', port, password, maxRetriesPerRequest: 0 });
+  onTestFinished(() => client.disconnect());
+  return client.on('error', () => {});
+}
+
+const CLIENTS: Readonly<Record<string, (engine: Engine) => Promise<LockClient>>> = {
+  ioredis: (engine) => connectIoredis(Redis, engine),
+  'ioredis 5': (engine) => connectIoredis(require('ioredis5'), engine),
+  'ioredis 4': (engine) => connectIoredis(require('ioredis4'), engine),
+  'node-redis': async (engine) => {
+    const client = await createClient({ url: (await engine.listen()).url, password }).connect();
+    onTestFinished(() => client.destroy());
+    return client;
+  },
+  Upstash: async (engine) => {
+    const { url } = await engine.listen({ http: { token: password } });
+    return new Upstash({ url, token: password, enableAutoPipelining: false });
+  },
+};
+
+async function connectNodeRedis3(engine: Engine): Promise<LockClient> {
+  const client = require('redis3').createClient({ url: (await engine.listen()).url, password });
+  onTestFinished(() => client.end(true));
+  return client;
+}
+
+/** Returns the error of one call in a batch that Redis rejects. */
+async function failBatch(engine: Engine, acquire: (name: string) => Promise<unknown>): Promise<unknown> {
+  engine.call('ACL', 'SETUSER', 'default', '-@scripting');
+  const names = Array.from({ length: 20 }, (_, index) => (index === 10 ? 'own' : `${OTHER_CALLER}:${index}`));
+  const errors = await Promise.all(names.map((name) => errorOf(() => acquire(name))));
+  engine.call('ACL', 'SETUSER', 'default', '+@scripting');
+  expect(inspect(errors[10], { depth: null })).toContain('NOPERM');
+  return errors[10];
+}
+
+describe('logging prints no password and no data of other callers', () => {
+  it.each(Object.entries(CLIENTS))('for locks, fences and scripts on %s', async (_, connect) => {
+    const engine = createEngine();
+    const client = await connect(engine);
+    const locks = new Redlock([client]);
+    onTestFinished(() => locks.close());
+    await locks.acquire(OTHER_CALLER);
+    const released = await locks.acquire('order');
+    const release = await released.release();
+    const lock = await locks.acquire('order');
+    const fence = redisFence(client);
+    await fence.enter(lock);
+    const script = defineScript({ name: 'fail', keys: 0, source: "return redis.call('NOPE')" });
+    const objects = {
+      locks,
+      lock,
+      release,
+      fence,
+      signal: released.signal,
+      counters: locks.counters,
+      holder: await locks.inspect('order'),
+      outcome: await locks.tryUsing('order', () => 1),
+      permit: await locks.acquire('pool', { permits: 2 }),
+      sqlFence: new SqlFence(async () => 1),
+      memoryFence: new MemoryFence(),
+      staleToken: await errorOf(() => fence.enter({ token: 1, resources: ['order'] })),
+      contention: await errorOf(() => locks.acquire('order', { waitMs: 0 })),
+      lost: await errorOf(() => released.extend()),
+      scriptError: await errorOf(() => script(client as Redis)),
+      failedBatch: await failBatch(engine, (name) => locks.acquire(name, { waitMs: 0 })),
+      election: locks.elect('order', () => {}),
+    };
+    expect(findLeaks(objects)).toEqual([]);
+  });
+
+  it.each(Object.entries({ ...CLIENTS, 'node-redis 3': connectNodeRedis3 }))(
+    'for the drop-in on %s',
+    async (_, connect) => {
+      const engine = createEngine();
+      const redlock = new DropIn([await connect(engine)], { retryCount: 0 });
+      await redlock.acquire([OTHER_CALLER], TTL_MS);
+      const lock = await redlock.acquire(['order'], TTL_MS);
+      const released = await redlock.acquire(['released'], TTL_MS);
+      const manyRetries = { retryCount: 50, retryDelay: 1, retryJitter: 0 };
+      const objects = {
+        redlock,
+        lock,
+        copy: { ...lock },
+        votes: await lock.attempts[0],
+        release: await released.release(),
+        lock4: await redlock.lock('old', TTL_MS),
+        using: await redlock.using(['job'], TTL_MS, async (signal, context) => ({ signal, context })),
+        contention: await errorOf(() => redlock.acquire(['order'], TTL_MS, manyRetries)),
+        lockError: await errorOf(() => redlock.lock('order', TTL_MS)),
+        lost: await errorOf(() => released.release()),
+        failedBatch: await failBatch(engine, (name) => redlock.acquire([name], TTL_MS)),
+      };
+      expect(findLeaks(objects)).toEqual([]);
+    },
+  );
+
+  it.each(['ioredis', 'ioredis5', 'ioredis4'])('for errors of a wrong password on %s', async (library) => {
+    const engine = createEngine();
+    engine.call('CONFIG', 'SET', 'requirepass', 'rotated');
+    const client = await connectIoredis(require(library), engine);
+    const locks = new Redlock([client]);
+    onTestFinished(() => locks.close());
+    const [lock, dropIn, fence, script] = await Promise.all([
+      errorOf(() => locks.acquire('order', { waitMs: 0 })),
+      errorOf(() => new DropIn([client], { retryCount: 0 }).acquire(['order'], TTL_MS)),
+      errorOf(() => redisFence(client).enter({ token: 1, resources: ['order'] })),
+      errorOf(() => defineScript({ name: 'one', keys: 0, source: 'return 1' })(client)),
+    ]);
+    expect(String(script)).toMatch(/WRONGPASS|NOAUTH/);
+    expect(findLeaks({ lock, dropIn, fence, script })).toEqual([]);
+  });
+
+  it('for engines, clusters and replica sets', async () => {
+    const engine = createEngine();
+    engine.call('SET', OTHER_CALLER, '1');
+    await using cluster = await Cluster.start({ password });
+    await using replicaSet = await ReplicaSet.start({ password });
+    const objects = {
+      engine,
+      cluster,
+      replicaSet,
+      clusterNode: cluster.nodes[0],
+      master: replicaSet.master,
+      sentinel: replicaSet.sentinels[0],
+      connection: engine.connect(),
+      snapshot: engine.snapshot(),
+      server: await engine.listen(),
+      httpServer: await engine.listen({ http: { token: password } }),
+      commandError: await errorOf(() => engine.call('AUTH', 'nobody', password)),
+    };
+    expect(findLeaks(objects)).toEqual([]);
+  });
+});
