@@ -71,7 +71,7 @@ export class Shutdown {
 
   /** @throws LockUnavailable during a drain, unless the call comes from a running callback */
   assertAdmitted(resources: readonly string[]): void {
-    if (this.isDraining && lockScopes.enclosingLocks().length === 0) throw this.createRefusal(resources);
+    if (this.isDraining && lockScopes.enclosing().length === 0) throw this.createRefusal(resources);
   }
 
   createRefusal(resources: readonly string[]): LockUnavailable {
@@ -99,7 +99,7 @@ export class Shutdown {
       this.#closed = new Promise((resolve) => (start = resolve));
       start(this.#run(options));
     } else this.#hurry(options);
-    if (!this.#work.markAsClosing(lockScopes.enclosingLocks())) return this.#closed;
+    if (!this.#work.markAsClosing(lockScopes.enclosing())) return this.#closed;
     // The shutdown waits for the caller's own callbacks, so only wait for the rest.
     await Promise.race([this.#closed, this.#work.until(() => this.#isOnlyClosingLeft())]);
   }

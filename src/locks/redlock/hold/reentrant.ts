@@ -26,7 +26,7 @@ export class ReentrantLocks {
    * requested, because the caller would wait for itself
    */
   find(wanted: LockCoverage): HeldLock | undefined {
-    for (const held of lockScopes.enclosingLocks()) {
+    for (const held of lockScopes.enclosing()) {
       const coverage = this.#coverage.get(held);
       if (coverage?.permits !== wanted.permits || !held.isHeld) continue;
       const covered = wanted.resources.filter((resource) => coverage.resources.includes(resource));

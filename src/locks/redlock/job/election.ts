@@ -106,7 +106,7 @@ export class Election {
   async resign(): Promise<void> {
     const lock = this.#lock;
     this.#leave('resign()');
-    if (lock !== undefined && lockScopes.enclosingLocks().includes(lock.held)) return;
+    if (lock !== undefined && lockScopes.enclosing().includes(lock.held)) return;
     await sleep(
       this.#locks.context.settings.world,
       RESIGN_TIMEOUT_MS,
