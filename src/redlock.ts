@@ -28,6 +28,14 @@ export {
   type SqlRow,
   type SqlValue,
 } from './locks/redlock/fence/sql-fence.ts';
+export type { SqlDialect } from './locks/redlock/fence/transaction/dialect.ts';
+export type { TransactionFenceOptions } from './locks/redlock/fence/transaction/option.ts';
+export {
+  type ExclusiveLock,
+  type FenceEntry,
+  type TransactionFence,
+  transactionFence,
+} from './locks/redlock/fence/transaction/transaction-fence.ts';
 export type { TypedScript } from './locks/redlock/fence/user-script.ts';
 export type { ExtendOptions } from './locks/redlock/hold/extend-options.ts';
 export type { Release } from './locks/redlock/hold/release.ts';

@@ -2,6 +2,7 @@
 
 import type { EventEmitter } from 'node:events';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
+import { LOCK_VIEW, type LockView } from '../redlock/hold/lock-view.ts';
 import {
   type Client,
   ExecutionError,
@@ -16,6 +17,9 @@ import type { FullSettings, Settings } from './settings.ts';
 /** A callback in the style of Node, which redlock 4 accepts besides returning a promise. */
 export type Callback<T> = (error: Error | null, value?: T) => void;
 
+/** The key of the method with which a `Redlock` describes one of its locks to a fence. */
+export const VIEW_LOCK_KEY = Symbol('viewLock');
+
 /** The `Redlock` that a lock belongs to. */
 export interface LockOwner extends EventEmitter {
   readonly clients: Set<Client>;
@@ -24,6 +28,8 @@ export interface LockOwner extends EventEmitter {
   extend(existing: Lock, duration: number, settings?: Settings): Promise<Lock>;
   release(lock: Lock, settings?: Settings): Promise<ExecutionResult>;
   unlock(lock: Lock | Lock4, callback?: Callback<void>): Promise<void>;
+  /** @internal */
+  [VIEW_LOCK_KEY]?(lock: Lock): LockView;
 }
 
 /** The state of a lock that this process has acquired. */
@@ -107,6 +113,11 @@ export class Lock {
   /** redlock 4's `acquire` takes an array too, so any lock may be asked to unlock. @internal */
   unlock(callback?: Callback<void>): Promise<void> {
     return this.redlock.unlock(this, callback);
+  }
+
+  /** Lock4 inherits this method. In tests, `redlock` may be a mock or missing. @internal */
+  [LOCK_VIEW]?(): LockView | undefined {
+    return this.redlock?.[VIEW_LOCK_KEY]?.(isLock4(this) ? unwrapLock4(this.redlock, this) : this);
   }
 }
 

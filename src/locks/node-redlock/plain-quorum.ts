@@ -20,6 +20,7 @@ import {
 import { loadScripts, type Scripts } from '../redlock/core/script.ts';
 import { worldOfClients } from '../redlock/engine-synced-clock.ts';
 import type { Verdict } from '../redlock/error.ts';
+import { isSoleHolder, type LockView } from '../redlock/hold/lock-view.ts';
 import { type Release, releaseClaim } from '../redlock/hold/release.ts';
 import { warnOfDatabase } from '../redlock/instance/warning.ts';
 import type { RetryPolicy } from '../redlock/kind/retrying.ts';
@@ -43,7 +44,7 @@ import {
 import { RoundRunner } from '../redlock/voting/round-runner.ts';
 import { verdictOf } from '../redlock/voting/verdict.ts';
 import type { Client } from './error.ts';
-import { parseLockValue } from './lock.ts';
+import { type Lock as DropInLock, parseLockValue } from './lock.ts';
 import type { FullSettings } from './settings.ts';
 import { ShardCheck } from './shard-check.ts';
 
@@ -244,6 +245,20 @@ export class PlainQuorum {
       nowMs: world.monotonicMs(),
       isLockValid: true,
     });
+  }
+
+  /** Describes a lock that this process hasn't acquired. */
+  viewRebuilt(lock: DropInLock): LockView {
+    const { context } = this.locks;
+    const resources = [...new Set(lock.resources)].sort();
+    const { value } = parseLockValue(lock.value);
+    return {
+      kind: 'exclusive',
+      resources,
+      value,
+      isHeld: () => lock.expiration >= context.settings.world.nowMs(),
+      confirm: () => isSoleHolder(context, this.#claimOf(resources, value).resources, value),
+    };
   }
 
   /** Returns a request that goes to the servers of these resources, and changes nothing. */

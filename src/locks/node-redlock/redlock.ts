@@ -3,6 +3,7 @@
 import { EventEmitter } from 'node:events';
 import { RealWorld } from '../../base/world.ts';
 import type { LockClient } from '../../client/lock/to-instance.ts';
+import { type LockView, viewHeldLock } from '../redlock/hold/lock-view.ts';
 import * as errors from './error.ts';
 import { hideClients } from './inspect.ts';
 import * as locks from './lock.ts';
@@ -245,6 +246,13 @@ export class Redlock extends EventEmitter {
       released.then(() => {}),
       callback,
     );
+  }
+
+  /** @internal */
+  [locks.VIEW_LOCK_KEY](lock: locks.Lock): LockView {
+    const held = lock[locks.ACQUIRED_STATE_KEY]?.heldLock;
+    if (held !== undefined) return viewHeldLock(held);
+    return getSharedQuorum(this.clients, withSettings(this.settings, lock.settings)).viewRebuilt(lock);
   }
 }
 

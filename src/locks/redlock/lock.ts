@@ -3,6 +3,7 @@
 import { LockLost, type Verdict } from './error.ts';
 import type { ExtendOptions } from './hold/extend-options.ts';
 import type { HeldLock } from './hold/held-lock.ts';
+import { LOCK_VIEW, type LockView, viewHeldLock } from './hold/lock-view.ts';
 import type { Release } from './hold/release.ts';
 import { normalizeExtendOptions } from './option-check.ts';
 
@@ -187,6 +188,11 @@ export class Lock {
   /** Calls {@link Lock.release}, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.release();
+  }
+
+  /** @internal */
+  [LOCK_VIEW](): LockView {
+    return viewHeldLock(this.#heldLock);
   }
 
   #createNestedLossError(): LockLost {

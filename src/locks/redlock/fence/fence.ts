@@ -24,13 +24,21 @@ export interface Fenced {
  *
  * - `'stale'`: a later holder has entered with a larger token.
  * - `'not-entered'`: the resource has never seen this token. Call `enter` before the first read.
+ * - `'missing-row'`: you still hold the lock, but the row that you passed to `SqlFence` doesn't exist.
+ * - `'foreign-token'`: you still hold the lock, but the resource has a larger token from another Redis, prefix or lock name.
+ *   The message says how to reset it.
+ *
+ * Only start over after `'stale'`. The last two reasons need Redis to confirm your lock. If it can't, or if you pass a bare token
+ * or run under `explore`, they are reported as `'stale'`.
  */
-export type StaleReason = 'stale' | 'not-entered';
+export type StaleReason = 'stale' | 'not-entered' | 'missing-row' | 'foreign-token';
 
 /**
  * Thrown when a fence rejects a fencing token, usually because the lock has passed to another holder.
  *
- * Nothing was written, but what you have read may be out of date. Acquire the lock again and start over.
+ * The rejected call wrote nothing, but **your earlier writes are not undone**. If `reason` is `'stale'` and this was your only
+ * write, acquire the lock again and start over from the read. To make several writes atomic, put them in one script or one
+ * {@link transactionFence} transaction.
  *
  * @example
  * ```ts
@@ -60,23 +68,46 @@ export class StaleToken extends Error {
     readonly token: number;
     readonly highest: number | undefined;
     readonly reason?: StaleReason;
+    /** Why a token is stale, or how to reset a foreign one. @internal */
+    readonly detail?: string;
   }) {
     const { resource, token, highest } = evidence;
     const reason = evidence.reason ?? (highest !== undefined && highest > token ? 'stale' : 'not-entered');
-    const seen =
-      highest === undefined
-        ? 'another holder has entered since, or the resource no longer exists'
-        : `a later holder has entered with ${highest}`;
-    super(
-      reason === 'stale'
-        ? `the fencing token ${token} is stale for ${resource}: ${seen}`
-        : `the fencing token ${token} has not entered ${resource}: call fence.enter(lock) before the first read`,
-    );
+    super(`the fencing token ${token} ${describeRejection({ ...evidence, reason })}`);
     this.name = 'StaleToken';
     this.resource = resource;
     this.token = token;
     this.highest = highest;
     this.reason = reason;
+  }
+}
+
+function describeRejection({
+  resource,
+  highest,
+  reason,
+  detail,
+}: Pick<StaleToken, 'resource' | 'highest' | 'reason'> & { readonly detail?: string }): string {
+  switch (reason) {
+    case 'stale': {
+      const cause =
+        highest === undefined
+          ? 'another holder has entered since, or the resource no longer exists'
+          : `a later holder has entered with ${highest}`;
+      return `is stale for ${resource}: ${detail ?? cause}. This call wrote nothing, but earlier writes are not undone`;
+    }
+    case 'not-entered':
+      return `has not entered ${resource}: call fence.enter(lock) before the first read`;
+    case 'missing-row':
+      return (
+        `found no row in ${resource}. Starting over won't help: insert the row first, or use transactionFence, which needs none. ` +
+        'If the row exists, make your function return the number of matched rows instead of changed ones'
+      );
+    case 'foreign-token':
+      return (
+        `is smaller than the one stored for ${resource}, although you still hold the lock. That one came from another Redis, ` +
+        `prefix or lock name, so don't start over. Once nobody uses that other lock, ${detail ?? 'delete the stored token'}`
+      );
   }
 }
 
@@ -133,12 +164,14 @@ export class OutcomeUnknown extends Error {
  * @throws TypeError if there is no lock, as when `tryAcquire` returned undefined, or if its token isn't a non-negative
  * integer
  */
-export function assertFenced(fenced: Pick<Fenced, 'token'> | null | undefined): void {
+export function assertFenced(
+  fenced: { readonly token?: unknown } | null | undefined,
+): asserts fenced is Pick<Fenced, 'token'> {
   if (fenced === undefined || fenced === null)
     throw new TypeError(
       `a fence needs a lock, got ${fenced}: tryAcquire returns undefined if someone else holds the lock`,
     );
-  const token: unknown = fenced.token;
+  const { token } = fenced;
   if (!Number.isSafeInteger(token) || (token as number) < 0)
     throw new TypeError(`a fencing token must be a non-negative integer, got ${describeValue(token)}`);
 }

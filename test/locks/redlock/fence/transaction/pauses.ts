@@ -1,0 +1,153 @@
+/**
+ * Pauses a holder before each of its database calls in turn, and gives its lock to a successor. Both deposit money: they read a
+ * balance, and then write it back with a ledger row. The data is the oracle.
+ */
+import { Engine } from '../../../../../src/index.ts';
+import { COMMON_SQL } from '../../../../../src/locks/redlock/fence/transaction/dialect.ts';
+import {
+  Redlock,
+  StaleToken,
+  type TransactionFenceOptions,
+  transactionFence,
+} from '../../../../../src/redlock.ts';
+import { until } from '../../../../support/until.ts';
+
+export type Glue = TransactionFenceOptions<unknown>;
+
+export interface Database {
+  /** Runs a statement outside the callers' transactions. */
+  select(sql: string): Promise<readonly Record<string, unknown>[]>;
+  /** Whether a statement is waiting for a row lock. Undefined if an open transaction blocks all other statements. */
+  readonly hasWaiter?: () => Promise<boolean>;
+}
+
+export const TABLES = [
+  COMMON_SQL.createTable('tidelock_fences'),
+  'CREATE TABLE wallets (id INT PRIMARY KEY, balance INT)',
+  'CREATE TABLE ledger (amount INT)',
+  'INSERT INTO wallets VALUES (1, 0)',
+];
+
+/** The last two are controls, which must damage the data. */
+export type Protection = 'fence' | 'none' | 'enter after the read';
+
+class Depositor {
+  /** Called before each database call. */
+  beforeCall: (call: string) => Promise<unknown> | undefined = () => undefined;
+  isInTransaction = false;
+  readonly locks: Redlock;
+  readonly #database: Database;
+  readonly #glue: Glue;
+  readonly #fence;
+
+  constructor(engine: Engine, database: Database, { dialect, query, transaction }: Glue) {
+    this.locks = new Redlock([engine], { ttlMs: 120_000 });
+    this.#database = database;
+    this.#glue = {
+      dialect,
+      query: async (sql, tx) => {
+        await this.beforeCall(sql);
+        return query(sql, tx);
+      },
+      transaction: async (work) => {
+        await this.beforeCall('BEGIN');
+        return transaction(async (tx) => {
+          this.isInTransaction = true;
+          try {
+            await work(tx);
+            await this.beforeCall('COMMIT');
+          } finally {
+            this.isInTransaction = false;
+          }
+        }, undefined);
+      },
+    };
+    this.#fence = transactionFence(this.#glue);
+  }
+
+  /** Resolves to false if the fence has rejected the deposit. */
+  async deposit(amount: number, protection: Protection): Promise<boolean> {
+    const lock = await this.locks.acquire('wallet');
+    try {
+      let entry = protection === 'fence' ? await this.#fence.enter(lock) : undefined;
+      await this.beforeCall('SELECT');
+      const [wallet] = await this.#database.select('SELECT balance FROM wallets');
+      if (protection === 'enter after the read') {
+        await this.beforeCall('ENTER');
+        entry = await this.#fence.enter(lock);
+      }
+      await (entry ?? this.#glue).transaction(async (tx: unknown) => {
+        await this.#glue.query(`INSERT INTO ledger VALUES (${amount})`, tx);
+        await this.#glue.query(`UPDATE wallets SET balance = ${Number(wallet?.balance) + amount}`, tx);
+      }, undefined);
+      return true;
+    } catch (error) {
+      if (error instanceof StaleToken) return false;
+      throw error;
+    } finally {
+      await lock.release();
+    }
+  }
+}
+
+interface Trial {
+  /** The number of the call before which the first holder is paused. */
+  readonly pauseAt: number;
+  /** Whether the successor only reads during the pause, and writes when the first holder has finished. */
+  readonly writesLater: boolean;
+}
+
+/** Returns how many pauses were tried, how many the fence answered with StaleToken, and how many damaged the data. */
+export async function tryEveryPause(database: Database, glue: Glue, protection: Protection) {
+  const engine = new Engine();
+  const first = new Depositor(engine, database, glue);
+  const second = new Depositor(engine, database, glue);
+  const totals = { pauses: 0, rejected: 0, damaged: 0 };
+
+  async function run({ pauseAt, writesLater }: Trial): Promise<boolean> {
+    for (const sql of ['DELETE FROM ledger', 'UPDATE wallets SET balance = 0']) await database.select(sql);
+    let calls = 0;
+    let successor: Promise<boolean> | undefined;
+    let hasStopped = false;
+    second.beforeCall = (call) => {
+      if (!writesLater || !['BEGIN', 'ENTER'].includes(call)) return undefined;
+      hasStopped = true;
+      return paused;
+    };
+    first.beforeCall = async () => {
+      if (calls++ !== pauseAt) return;
+      engine.call('DEL', 'lock:{wallet}');
+      successor = second.deposit(10, protection).finally(() => (hasStopped = true));
+      await until(
+        'the successor stops or is blocked',
+        async () => hasStopped || (first.isInTransaction && (await (database.hasWaiter?.() ?? true))),
+      );
+    };
+    const paused = first.deposit(1, protection);
+    const hasDeposited = await paused;
+    if (successor === undefined) return false;
+    await successor;
+    // Only the first holder starts over, so a rejected successor shows as damage.
+    if (!hasDeposited) await first.deposit(1, protection);
+    const [sums] = await database.select(
+      'SELECT balance, (SELECT SUM(amount) FROM ledger) AS total FROM wallets',
+    );
+    totals.pauses++;
+    if (!hasDeposited) totals.rejected++;
+    if (Number(sums?.balance) !== 11 || Number(sums?.total) !== 11) totals.damaged++;
+    return true;
+  }
+
+  try {
+    await database.select('DELETE FROM tidelock_fences');
+    // A fence's first call also checks its setup, which would shift the numbers of the calls.
+    for (const each of [first, second]) await each.deposit(0, protection);
+    for (const writesLater of [false, true]) {
+      let pauseAt = 0;
+      while (await run({ pauseAt, writesLater })) pauseAt++;
+    }
+    return totals;
+  } finally {
+    await Promise.all([first.locks.close(), second.locks.close()]);
+  }
+}
