@@ -33,6 +33,7 @@ import { BUFFERS_UNSUPPORTED } from '../../../client/transport/raw.ts';
 import { ScriptCall } from '../../../client/transport/sender.ts';
 import { checkPrefix } from '../option.ts';
 import { isExploring } from '../scheduling/async-context.ts';
+import { isStillHolder, warnIfPermit } from './diagnosis.ts';
 import { assertFenced, type Fenced, OutcomeUnknown, StaleToken } from './fence.ts';
 import { withGuard } from './guard.ts';
 import { callTypedScript, parseSourceCall, type TypedScript } from './user-script.ts';
@@ -69,6 +70,8 @@ interface UserCall extends KeysAndArguments {
   readonly wantsBuffers: boolean;
   readonly signal?: AbortSignal | undefined;
 }
+
+type Refusal = Pick<StaleToken, 'resource' | 'token' | 'highest'>;
 
 const EMPTY_CALL: UserCall = { source: '', keys: [], args: [], wantsBuffers: false };
 
@@ -118,6 +121,7 @@ export class RedisFence {
    */
   async enter(fenced: Fenced, signal?: AbortSignal): Promise<void> {
     assertFenced(fenced);
+    warnIfPermit(fenced);
     signal?.throwIfAborted();
     const tag = this.#createTag();
     const args = [String(fenced.token), String(this.#tokenIdleMs), tag];
@@ -127,7 +131,7 @@ export class RedisFence {
     if (!Array.isArray(answer) || textOf(answer.at(-1)) !== tag) throw new MismatchedReply();
     const [kind, position, highest]: readonly unknown[] = answer;
     if (textOf(kind) === 'entered') return;
-    throw new StaleToken(describeRefusal(fenced, toNumber(position), toNumber(highest)));
+    throw await this.#explainRefusal(fenced, describeRefusal(fenced, toNumber(position), toNumber(highest)));
   }
 
   /**
@@ -265,7 +269,7 @@ export class RedisFence {
       if (position === undefined) throw error;
       const evidence = describeRefusal(fenced, Number(position), Number(highest));
       if (isOwnTag(refusedTag))
-        throw call.mayHaveRun ? new OutcomeUnknown(evidence) : new StaleToken(evidence);
+        throw call.mayHaveRun ? new OutcomeUnknown(evidence) : await this.#explainRefusal(fenced, evidence);
     }
     const { resources, token } = fenced;
     throw new OutcomeUnknown({
@@ -274,6 +278,14 @@ export class RedisFence {
       highest: undefined,
       isMismatched: true,
     });
+  }
+
+  async #explainRefusal(fenced: Fenced, evidence: Refusal): Promise<StaleToken> {
+    const error = new StaleToken(evidence);
+    if (error.reason !== 'stale' || !(await isStillHolder(fenced))) return error;
+    const [key] = this.#tokenKeysOf({ resources: [evidence.resource] });
+    const detail = `delete the key ${key}. If another application uses that key, give each redisFence its own prefix`;
+    return new StaleToken({ ...evidence, reason: 'foreign-token', detail });
   }
 
   /** Throws a script's own syntax error, without running it. Behind the fence, a missing `end` is blamed on the fence's code. */
@@ -307,7 +319,7 @@ export class RedisFence {
   }
 
   /** Returns the keys that store the largest fencing token of each resource. */
-  #tokenKeysOf({ resources }: Fenced): readonly string[] {
+  #tokenKeysOf({ resources }: Pick<Fenced, 'resources'>): readonly string[] {
     return resources.map(
       (resource) => this.#prefix + (/\{[^}]+\}/.test(resource) ? `:${resource}` : `{${resource}}`),
     );
@@ -332,7 +344,7 @@ function toAdapterOperand(operand: string | Buffer): string {
 }
 
 /** @param position the number of the resource that refused, starting at 1 */
-function describeRefusal({ resources, token }: Fenced, position: number, highest: number) {
+function describeRefusal({ resources, token }: Fenced, position: number, highest: number): Refusal {
   const resource = resources[position - 1] ?? resources.join(', ');
   return { resource, token, highest: highest > 0 ? highest : undefined };
 }

@@ -5,8 +5,10 @@
  */
 
 import { checkOneOf } from '../../../base/input/option-value.ts';
+import { warnOnce } from '../../../base/input/warning.ts';
 import { optionNames, warnOfUnknownOptions } from '../../../base/option-name.ts';
-import { assertFenced, type Fenced, StaleToken } from './fence.ts';
+import { isStillHolder, warnIfPermit } from './diagnosis.ts';
+import { assertFenced, type Fenced, type StaleReason, StaleToken } from './fence.ts';
 import { checkIdentifier, qualifyColumn } from './sql-name.ts';
 
 /** The value of a statement parameter. It is passed to your driver unchanged. */
@@ -16,7 +18,10 @@ export type SqlValue = unknown;
  * Runs one SQL statement, and returns the number of rows that it *matched*, as pg and mysql2 do by default. The number
  * of *changed* rows would be too low when a write leaves a row as it was.
  */
-export type RunSql = (sql: string, params: readonly SqlValue[]) => Promise<number> | number;
+export type RunSql<Count extends number | bigint = number> = (
+  sql: string,
+  params: readonly SqlValue[],
+) => Promise<Count> | Count;
 
 /** Options for {@link SqlFence}. */
 export interface SqlFenceOptions {
@@ -65,6 +70,8 @@ const ROW_FIELD_NAMES = optionNames<SqlRow>({ table: true, key: true });
  * A fence for rows in a SQL database. It rejects writes from a holder whose lock has passed to someone else. Each
  * protected table needs a column for the fencing token.
  *
+ * It protects one write to one existing row. For inserts, several rows or an ORM, use {@link transactionFence}.
+ *
  * @example
  * ```ts
  * // ALTER TABLE orders ADD COLUMN fence BIGINT
@@ -81,11 +88,11 @@ const ROW_FIELD_NAMES = optionNames<SqlRow>({ table: true, key: true });
  * ```
  */
 export class SqlFence {
-  readonly #run: RunSql;
+  readonly #run: RunSql<number | bigint>;
   readonly #column: string;
   readonly #formatPlaceholder: (position: number) => string;
 
-  constructor(run: RunSql, options: SqlFenceOptions = {}) {
+  constructor(run: RunSql<number | bigint>, options: SqlFenceOptions = {}) {
     if (typeof run !== 'function') throw new TypeError('SqlFence needs a function that runs a SQL statement');
     warnOfUnknownOptions(options, OPTION_NAMES, {
       ownerName: 'SqlFence',
@@ -107,6 +114,7 @@ export class SqlFence {
    */
   async enter(fenced: Pick<Fenced, 'token'>, row: SqlRow): Promise<void> {
     assertFenced(fenced);
+    warnIfPermit(fenced);
     const statement = new Statement(this.#formatPlaceholder);
     statement
       .appendSql(`UPDATE ${checkIdentifier(row.table)} SET ${this.#column} = `)
@@ -117,7 +125,9 @@ export class SqlFence {
       .appendSql(` AND (${this.#column} IS NULL OR ${this.#column} <= `)
       .appendParameter(fenced.token)
       .appendSql(')');
-    this.ensure(fenced, row, await this.#run(statement.sql, statement.params));
+    const count = await this.#run(statement.sql, statement.params);
+    if (!hasMatched(count)) await this.#throwIfMisused(fenced, row, 'stale');
+    this.ensure(fenced, row, count);
   }
 
   /**
@@ -140,16 +150,15 @@ export class SqlFence {
     const statement = new Statement(this.#formatPlaceholder);
     statement.appendSql(`UPDATE ${checkIdentifier(row.table)} SET `);
     columns.forEach(([column, value], index) => {
+      if (value === undefined) warnOfUndefinedValue(row.table, column);
       statement.appendSql(`${index === 0 ? '' : ', '}${checkIdentifier(column)} = `).appendParameter(value);
     });
     statement.appendSql(' WHERE ');
     appendWhereClause(statement, row);
     const { sql, params } = this.predicate(fenced, statement.params.length + 1);
-    this.ensure(
-      fenced,
-      row,
-      await this.#run(`${statement.sql} AND ${sql}`, [...statement.params, ...params]),
-    );
+    const count = await this.#run(`${statement.sql} AND ${sql}`, [...statement.params, ...params]);
+    if (!hasMatched(count)) await this.#throwIfMisused(fenced, row, 'not-entered');
+    this.ensure(fenced, row, count);
   }
 
   /**
@@ -176,14 +185,56 @@ export class SqlFence {
    * @param rows The number of rows that the statement matched.
    * @throws {@link StaleToken} if it matched none.
    */
-  ensure({ token }: Pick<Fenced, 'token'>, row: SqlRow, rows: number): void {
-    if (typeof rows !== 'number' || Number.isNaN(rows))
-      throw new TypeError(`expected the number of matched rows, got ${String(rows)}`);
-    if (rows > 0) return;
-    const key = Object.entries(row.key).map(([column, value]) => `${column} = ${String(value)}`);
-    const resource = `${row.table} (${key.join(', ')})`;
-    throw new StaleToken({ resource, token, highest: undefined, reason: 'stale' });
+  ensure({ token }: Pick<Fenced, 'token'>, row: SqlRow, rows: number | bigint): void {
+    if (!hasMatched(rows))
+      throw new StaleToken({ resource: describeRow(row), token, highest: undefined, reason: 'stale' });
   }
+
+  /**
+   * Finds out why a statement matched no row although its lock is still held.
+   * @param otherwise the reason if the row exists, and has no larger token
+   */
+  async #throwIfMisused(fenced: Pick<Fenced, 'token'>, row: SqlRow, otherwise: StaleReason): Promise<void> {
+    if (!(await isStillHolder(fenced))) return;
+    const { token } = fenced;
+    const findReason = async (): Promise<StaleReason> => {
+      if (await this.#hasRow(row, token)) return 'foreign-token';
+      return (await this.#hasRow(row)) ? otherwise : 'missing-row';
+    };
+    const reason = await findReason().catch(() => 'stale' as const);
+    // A later holder may have changed the row since Redis answered.
+    if (reason === 'stale' || !(await isStillHolder(fenced))) return;
+    const detail = `set the column ${this.#column} to NULL`;
+    throw new StaleToken({ resource: describeRow(row), token, highest: undefined, reason, detail });
+  }
+
+  /** Uses an UPDATE that changes nothing, because the user's function only has to count the rows of an UPDATE. */
+  async #hasRow(row: SqlRow, aboveToken?: number): Promise<boolean> {
+    const statement = new Statement(this.#formatPlaceholder);
+    statement.appendSql(`UPDATE ${checkIdentifier(row.table)} SET ${this.#column} = ${this.#column} WHERE `);
+    appendWhereClause(statement, row);
+    if (aboveToken !== undefined) statement.appendSql(` AND ${this.#column} > `).appendParameter(aboveToken);
+    return hasMatched(await this.#run(statement.sql, statement.params));
+  }
+}
+
+function hasMatched(rows: number | bigint): boolean {
+  if ((typeof rows !== 'number' && typeof rows !== 'bigint') || Number.isNaN(rows))
+    throw new TypeError(`expected the number of matched rows, got ${String(rows)}`);
+  return rows > 0;
+}
+
+function describeRow({ table, key }: SqlRow): string {
+  const conditions = Object.entries(key).map(([column, value]) => `${column} = ${String(value)}`);
+  return `${table} (${conditions.join(', ')})`;
+}
+
+function warnOfUndefinedValue(table: string, column: string): void {
+  warnOnce(
+    'TIDELOCK_FENCE',
+    `SqlFence.update got undefined for ${table}.${column}, which most drivers store as NULL. ` +
+      'Leave the column out to keep its value, or pass null to erase it.',
+  );
 }
 
 /** Accumulates a statement's SQL and parameters. */
