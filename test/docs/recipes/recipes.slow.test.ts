@@ -38,12 +38,13 @@ const countResults = ({ calls }: Deployment, value: unknown) =>
   calls.filter((call) => call.outcome && resultOf(call) === value).length;
 
 const db = await PGlite.create();
-beforeEach(() => db.exec('DROP TABLE IF EXISTS orders').then(() => {}));
+beforeEach(() => db.exec('DROP TABLE IF EXISTS orders, shipments, tidelock_fences').then(() => {}));
 afterAll(() => db.close());
 
 /** All pods share one database, in which the first of them creates the table. */
 class SharedDatabase {
   readonly query = db.query.bind(db);
+  readonly transaction = db.transaction.bind(db);
   readonly exec = (sql: string) =>
     db.exec(sql).catch((error) => expect(error.message).toContain('already exists'));
 }
