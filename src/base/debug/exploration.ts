@@ -35,11 +35,14 @@ export interface ExploredClient<Request, Lock> {
 export interface ExploredRequest {
   readonly resources: readonly string[];
   readonly keys: readonly { readonly lock: string }[];
+  /** Only set by the drop-in. */
+  readonly retryPolicy?: object | undefined;
   readonly calledAtMs?: number | undefined;
   readonly options: {
     readonly waitMs: number;
     readonly permits: number;
     readonly shared: boolean;
+    readonly reentrant: boolean;
     readonly signal?: AbortSignal | undefined;
   };
 }
@@ -50,8 +53,12 @@ export interface ExploredLock {
   readonly value: string;
   readonly token: number;
   readonly isReleased: boolean;
+  /** Every check of the lock's validity reads this. */
+  readonly remainingMs: number;
+  readonly announcesLoss: boolean;
   readonly lossRecord: object | undefined;
   release(): Promise<{ readonly wasHeld: boolean }>;
   leaveLocalQueue(): void;
   expire(): void;
+  reportReleasePublished(listeners: number): void;
 }
