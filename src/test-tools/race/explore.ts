@@ -18,6 +18,7 @@ import { checkExploreOptions, type ExploreOptions } from './option.ts';
 import { findClientLibrary } from './redis/client.ts';
 import { type AssertionSource, adviseOnResults } from './report/advice.ts';
 import { findSearchCaveats, listBlindSpots, type SearchCaveats } from './report/coverage.ts';
+import { describeLostLock } from './report/lost-lock.ts';
 import { formatRaceHeadline, RaceFound } from './report/race-found.ts';
 import { buildTable, type Table } from './report/row.ts';
 import { drawSchedule } from './report/schedule-svg.ts';
@@ -122,7 +123,12 @@ function runExclusively<Result>(work: () => Promise<Result>): Promise<Result> {
 
 async function exploreInSandbox(options: ExploreOptions, exploreCallStack: string): Promise<Exploration> {
   const { load, faults = [], sharesClient = false, seconds, schedules } = options;
-  const budget = new Budget({ seconds, schedules, timeoutMs: readTestTimeoutMs() });
+  const budget = new Budget({
+    seconds,
+    schedules,
+    timeoutMs: readTestTimeoutMs(),
+    losesLocks: faults.includes('lost lock'),
+  });
   const given = options.schedule ?? options.order;
   const schedule = given ?? readScheduleVariable();
   const code = schedule === undefined ? undefined : parseReplayCode(schedule);
@@ -142,6 +148,8 @@ async function exploreInSandbox(options: ExploreOptions, exploreCallStack: strin
       .slice(0, 1)
       .map(({ file }) => dirname(file)),
   });
+  sandbox.runtime.locks.areAtomic =
+    code?.hasAtomicLocks ?? (faults.includes('lost lock') || faults.includes('expiry'));
   try {
     // Under Jest, `prepare` loads the application's modules. Do that inside the sandbox, so that their clients can't
     // connect to a real server.
@@ -262,6 +270,7 @@ function formatRunAsReplayCode({ moves, scope }: Run, { allCallersScope, sandbox
     isEndless: moves.length >= MAX_MOVES,
     hasConnectSteps: sandbox.host.connectSteps.schedulesConnects === true,
     isNewer: sandbox.runtime.needsNewerCode,
+    hasAtomicLocks: sandbox.runtime.locks.areAtomic && sandbox.lockSteps.hasSeenCalls,
   });
 }
 
@@ -295,7 +304,15 @@ async function createRaceFound(run: Run, schedule: string, context: ReportContex
   const count = `${tried} ${tried === 1 ? 'schedule' : 'schedules'} tried.`;
   const advice = await adviseOnResults(run, () => loadAssertionSource(context));
   const reproduction = `${count} To reproduce: ${replayCommand(schedule, exploreCallStack)}`;
-  const message = [title, formatTable(table), advice ?? [], reproduction].flat().join('\n\n');
+  const message = [
+    title,
+    describeLostLock(run, context.mapper) ?? [],
+    formatTable(table),
+    advice ?? [],
+    reproduction,
+  ]
+    .flat()
+    .join('\n\n');
   const cause = 'error' in problem ? problem.error : undefined;
   const found = new RaceFound(message, { schedule, tried, cause, draw: () => drawSchedule(title, table) });
   // Use the stack of the `explore` call, so that test runners point at the test instead of this file.

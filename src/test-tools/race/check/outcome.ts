@@ -13,6 +13,7 @@ import {
   ERROR_MESSAGE_KEY,
   findProgrammingError,
   type HeadersOrErrorMessage,
+  isFailure,
   type RefusalKind,
 } from './call-result.ts';
 
@@ -31,6 +32,8 @@ export interface Outcome {
   /** See `Execution.finishedCountAtTimeout`. */
   readonly finishedCountAtTimeout: number | undefined;
   readonly hasCrash: boolean;
+  /** The callers that failed after losing a lock. Each may have done all of its work, or none. */
+  readonly uncertainCallers: readonly number[];
   /** The key that the `expiry` fault has removed. */
   readonly expiredKey: string | undefined;
   /** Whether a call began while an earlier one still had a timer pending. */
@@ -80,6 +83,10 @@ export async function captureOutcome(
     writes: [...calls, ...possibleWrites, ...host.server.applicationMessages],
     finishedCountAtTimeout: execution.finishedCountAtTimeout,
     hasCrash: actors.some(({ hasCrashed }) => hasCrashed),
+    uncertainCallers: actors
+      .filter((actor) => runtime.locks.hasLost(actor))
+      .filter(({ callOutcome: end }) => end && isFailure(end) && !findProgrammingError(end))
+      .map(({ index }) => index),
     expiredKey: events.find((event) => event.kind === 'expiry')?.key,
     startedDuringPendingTimer: execution.startedDuringPendingTimer,
     hasOverlappingJobs: execution.hasOverlappingJobs,

@@ -169,10 +169,14 @@ export class SerialOutcomes {
   ): readonly ToleratedDifference[] | undefined {
     const unmatched = new Set(group.filter((caller) => serial.results[caller] !== undefined));
     const guesses: ToleratedDifference[] = [];
-    let crashes = 0;
+    let unknownResults = 0;
     for (const caller of group) {
       if (actual.results[caller] === undefined) {
-        crashes += Number(actual.hasCrash);
+        unknownResults += Number(actual.hasCrash);
+        continue;
+      }
+      if (actual.uncertainCallers.includes(caller)) {
+        unknownResults++;
         continue;
       }
       const isCompatible = ({ name }: { name: string }) =>
@@ -191,7 +195,7 @@ export class SerialOutcomes {
       } else if (!this.#isRefusal(actual, caller, group[0]!)) return undefined;
       else if (actual.refusalKinds[caller] === 'guessed') guesses.push({ kind: 'refusal', caller });
     }
-    return unmatched.size <= crashes ? guesses : undefined;
+    return unmatched.size <= unknownResults ? guesses : undefined;
   }
 
   /**
@@ -215,8 +219,9 @@ export class SerialOutcomes {
     if (difference.kind === 'rows') return undefined;
     if (difference.kind === 'write') {
       const writes = [...difference.actual, ...difference.expected];
-      // A caller that crashes makes only some of its calls. A race among those also shows without the crash.
-      if (own.hasCrash && writes.every(isPossibleWrite)) return 'certain';
+      // A caller that a fault has stopped makes only some of its calls. A race among those also shows without the fault.
+      if ((own.hasCrash || own.uncertainCallers.length > 0) && writes.every(isPossibleWrite))
+        return 'certain';
       // Only a message with new content is a certain race: an invalidation, for example, can be repeated or merged. Even
       // new content may just announce a refusal, or say how long a call took.
       const mayDiffer =

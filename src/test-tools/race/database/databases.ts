@@ -4,7 +4,7 @@ import type { Database, Statement } from '../../intercept/database/query.ts';
 import { Actor } from '../runtime/actor.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { createMongoStore } from './mongo-store.ts';
-import { findUnresetChanges, type RowChange, RowDiffer } from './row-changes.ts';
+import { findUnresetChanges, type RowChange, RowDiffer, removeFenceRows } from './row-changes.ts';
 import { createSqlStore } from './sql-store.ts';
 import { type DatabaseStore, formatRow, MAX_ROWS_PER_TABLE, type Tables } from './store.ts';
 
@@ -167,7 +167,10 @@ export class Databases {
       entry.baselineTables = baseline;
       entry.finalTables = undefined;
       if (before && finalTables && baseline)
-        for (const name of findUnresetChanges(before, finalTables, baseline))
+        for (const name of findUnresetChanges(
+          { before, after: finalTables, next: baseline },
+          this.#runtime.locks.tokens,
+        ))
           this.leakedTablesAndColumns.add(name);
       this.#runtime.seeded.push(() => formatRow([...(baseline?.values() ?? [])]));
     }
@@ -193,7 +196,7 @@ export class Databases {
   async #readTables(entry: TrackedDatabase): Promise<Tables | undefined> {
     if (entry.isUnreadable || entry.database.isClosed?.()) return undefined;
     try {
-      return await this.#withStore(entry, (store) => store.readTables());
+      return removeFenceRows(await this.#withStore(entry, (store) => store.readTables()));
     } catch (error) {
       entry.isUnreadable = true;
       if (!this.#shouldCompareRows) return undefined;

@@ -16,6 +16,7 @@ export interface RowChange {
 }
 
 const NEW_ID_PLACEHOLDER = '"<new>"';
+const FENCE_COLUMNS = 'entered,entry,name,token';
 
 export class RowDiffer {
   /** The tables that have too many rows to be compared. */
@@ -70,13 +71,26 @@ export class RowDiffer {
   }
 }
 
-/** Names the tables and columns in which a schedule's changes have survived the next `setup`. */
-export function findUnresetChanges(before: Tables, after: Tables, next: Tables): readonly string[] {
+/** Leaves out the marks of `transactionFence`, whose table may have any name. They are random, and `setup` needn't reset them. */
+export function removeFenceRows(tables: Tables): Tables {
+  const isFence = ([row = {}]: readonly Row[]) =>
+    Object.keys(row).sort().join() === FENCE_COLUMNS && /^[\da-f]{64}$/.test(String(row.name));
+  return new Map(
+    [...tables].map(([name, table]) => [name, isFence(table.rows) ? { ...table, rows: [] } : table]),
+  );
+}
+
+/** Names the tables and columns in which a schedule's changes, other than fencing tokens, have survived the next `setup`. */
+export function findUnresetChanges(
+  { before, after, next }: Readonly<Record<'before' | 'after' | 'next', Tables>>,
+  tokens: ReadonlySet<string>,
+): readonly string[] {
   return [...next].flatMap(([table, { rows }]) => {
     const [oldRows = [], finalRows = []] = [before.get(table)?.rows, after.get(table)?.rows];
     if (rows.length !== oldRows.length) return [table];
     if (rows.length > MAX_ROWS_PER_TABLE) return [];
     const hasLeaked = (column: string) => {
+      if (rows.some((row) => tokens.has(formatRow(row[column]).replaceAll('"', '')))) return false;
       const list = (all: readonly Row[]) =>
         all
           .map((row) => maskCurrentTimestamps(formatRow(row[column])))

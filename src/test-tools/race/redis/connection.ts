@@ -10,7 +10,7 @@ import { ReplyWriter } from '../../../embedded/wire/encoder.ts';
 import type { ClientConnection, SocketEvents } from '../../simulation/network.ts';
 import type { Actor, Operation, Step } from '../runtime/actor.ts';
 import type { ActorContext, RaceRuntime } from '../runtime/race-runtime.ts';
-import { touchesFence } from './lock-scripts.ts';
+import { isLockProtocol, touchesFence } from './lock-scripts.ts';
 import { commandName } from './request-formatter.ts';
 import type { Argv, RedisServer, Request } from './server.ts';
 import { SessionPeer } from './session-peer.ts';
@@ -94,7 +94,9 @@ export class Connection implements ClientConnection {
     const name = commandName(request.argv[0]);
     const released = this.#host.takePickedStep(name);
     const isFree = this.#queue.length === 0 && !this.peer.isBlocked;
-    const isAboutData = this.#isInTransaction || !(isHandshake(name) || touchesFence(request.argv));
+    const isProtocol = released === undefined && isLockProtocol(request.argv, runtime.locks);
+    const isAboutData =
+      this.#isInTransaction || !(isProtocol || isHandshake(name) || touchesFence(request.argv));
     if (name === 'multi' || name === 'exec' || name === 'discard') this.#isInTransaction = name === 'multi';
     if (released !== undefined) this.#peer.isShared = true;
     if (released !== undefined && isFree) {
@@ -110,7 +112,11 @@ export class Connection implements ClientConnection {
     if (actor === undefined) runtime.seeded.push(() => request.argv.join(' '));
     if (needsScheduler) this.#queueForScheduler(request, actor);
     else {
-      this.#queue.push({ request, context: runtime.context });
+      const { context, locks } = runtime;
+      this.#queue.push({
+        request,
+        context: isProtocol ? { ...context, step: locks.protocol?.step } : context,
+      });
       this.#runUnscheduled();
     }
   }

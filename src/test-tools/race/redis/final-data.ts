@@ -82,7 +82,7 @@ export type FinalData = ReadonlyMap<string, KeySnapshot>;
  * Matches the internal keys of tidelock's locks, after their prefix. They are ignored, because they depend on which caller
  * came first, and on whether one had to wait.
  */
-const INTERNAL_LOCK_KEY_PATTERN = /^(permit:\d+:|slot:)?(record(:|$)|gone:|token:[{:;])/;
+const INTERNAL_LOCK_KEY_PATTERN = /^(permit:\d+:|slot:)?(record(:|$)|gone:|(token|due):[{:;])/;
 
 /** Returns the key prefixes of the locks, each of which has a record. */
 function findLockPrefixes(server: RedisServer): readonly string[] {
@@ -95,13 +95,20 @@ function findLockPrefixes(server: RedisServer): readonly string[] {
   return ['lock:', ...found];
 }
 
-export function readFinalData(server: RedisServer): FinalData {
+export function removeInternalLockKeys(
+  server: RedisServer,
+  keys: readonly KeyLocation[],
+): readonly KeyLocation[] {
   const prefixes = findLockPrefixes(server);
   const isInternal = (key: string) =>
     prefixes.some(
       (prefix) => key.startsWith(prefix) && INTERNAL_LOCK_KEY_PATTERN.test(key.slice(prefix.length)),
     );
-  const places = server.keys.filter(({ key }) => !isInternal(key));
+  return keys.filter(({ key }) => !isInternal(key));
+}
+
+export function readFinalData(server: RedisServer): FinalData {
+  const places = removeInternalLockKeys(server, server.keys);
   const data = new Map<string, KeySnapshot>();
   const replaced = new Set<string>();
   for (const queue of server.queues.values()) {

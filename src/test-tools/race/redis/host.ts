@@ -19,6 +19,7 @@ import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { ConnectStepTracker } from './connect-step-tracker.ts';
 import { Connection, type OperationParts } from './connection.ts';
 import { DivertedSockets } from './diverted-sockets.ts';
+import { findLockRole } from './lock-scripts.ts';
 import { commandName, RequestFormatter } from './request-formatter.ts';
 import { type Argv, RedisServer, SERVER_ADDRESS } from './server.ts';
 import { SessionPeer } from './session-peer.ts';
@@ -130,6 +131,7 @@ export class RedisHost implements ExclusiveRouter {
       predictAccess: () =>
         this.isSharedConnection(own.queueOwner) ? undefined : (access ??= this.server.predictAccess(argv)),
       stack: at < 0 ? this.runtime.captureStack() : this.#pendingCallStacks.splice(at, 1)[0]?.stack,
+      lockRole: this.runtime.locks.areAtomic ? findLockRole(argv) : undefined,
       queueRole: () => (actor.role === 'background' ? this.server.findQueueRole(argv) : undefined),
       allowsFault: (fault) => fault === 'lost reply' || (this.server.isReplicaBehind && isRead()),
       describe: (options) => this.requestFormatter.format(argv, isTracing && !options?.isVerbatim),

@@ -1,5 +1,6 @@
 /** Describes the scripts of tidelock's own locks as what they do, such as `acquire orders:42`. */
 import { createHash } from 'node:crypto';
+import enter from '../../../../lua/fence/enter.lua';
 import touch from '../../../../lua/fence/touch.lua';
 import { type ByteString, bytes, toText } from '../../../base/bytes.ts';
 import { FENCE_TAG_PREFIX } from '../../../base/fence/fenced-script.ts';
@@ -7,6 +8,8 @@ import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { parseLockKey } from '../../../locks/redlock/core/key.ts';
 import { removeTag } from '../../../locks/redlock/core/reply-tag.ts';
 import { loadScripts, type ScriptName } from '../../../locks/redlock/core/script.ts';
+import type { LockRole, Step } from '../runtime/actor.ts';
+import type { GrantedLocks } from '../runtime/granted-locks.ts';
 
 const DEFAULT_LOCK_PREFIX = 'lock:';
 /** The scripts whose name isn't the operation that the user asked for. */
@@ -15,7 +18,22 @@ const OPERATION_BY_SCRIPT: Partial<Record<ScriptName, string>> = {
   share: 'acquire shared',
   unlock: 'release',
 };
+const ROLE_BY_SCRIPT: Partial<Record<ScriptName, LockRole>> = {
+  extend: 'extend',
+  release: 'release',
+  unlock: 'release',
+};
+/** The scripts that begin the caller's next step if they follow an acquisition. The others finish that acquisition. */
+const CALLER_SCRIPTS: ReadonlySet<ScriptName> = new Set([
+  'adopt',
+  'inspect',
+  'peek',
+  'release',
+  'schedule',
+  'unlock',
+]);
 
+const ENTER_SHA1 = createHash('sha1').update(enter).digest('hex');
 const TOUCH_SHA1 = createHash('sha1').update(touch).digest('hex');
 
 /** Whether a request restarts a fence's idle time. It follows a fenced script, and runs as part of that script's step. */
@@ -24,9 +42,33 @@ export function touchesFence([, script]: readonly string[]): boolean {
 }
 
 /** Whether a request is an EVAL or EVALSHA of one of the locks' scripts. */
-export function runsLockScript([, script = '']: readonly string[]): boolean {
-  const sha = createHash('sha1').update(script, 'latin1').digest('hex');
-  return Object.values(loadScripts()).some(({ sha1 }) => sha1 === script || sha1 === sha);
+export function runsLockScript(argv: readonly string[]): boolean {
+  return findLockScript(argv) !== undefined;
+}
+
+function findLockScript([command = '', script = '']: readonly string[]): ScriptName | undefined {
+  if (!/^eval/i.test(command)) return undefined;
+  const sha = /^evalsha/i.test(command) ? script : createHash('sha1').update(script, 'latin1').digest('hex');
+  return Object.entries(loadScripts()).find(([, { sha1 }]) => sha1 === sha)?.[0] as ScriptName | undefined;
+}
+
+export function findLockRole(argv: readonly string[]): LockRole | undefined {
+  const name = findLockScript(argv);
+  return name && (ROLE_BY_SCRIPT[name] ?? 'other');
+}
+
+/** Whether a request bypasses the scheduler, as part of an acquisition or of a lock client's background work. */
+export function isLockProtocol(argv: readonly string[], { areAtomic, protocol }: GrantedLocks): boolean {
+  const name = areAtomic ? findLockScript(argv) : undefined;
+  if (name === undefined || protocol === undefined) return name === 'check';
+  return !protocol.hasReturned || !CALLER_SCRIPTS.has(name);
+}
+
+/** Keeps a request in one step with its repetition, and puts the reply to a release into words. */
+export function recordLockReply(step: Step, reply: Reply): void {
+  if (reply === 'again' || reply === 'unchecked') step.continuationReason = 'lock';
+  else if (step.operations[0]?.lockRole === 'release' && !(reply instanceof ErrorReply))
+    step.describeReply = () => (/^(released )?0/.test(String(reply)) ? 'already lost' : 'released');
 }
 
 /** Removes the tag from the operands of a lock's or a fence's script. It would make equal calls look different. */
@@ -52,6 +94,7 @@ export function withoutReplyTag(argv: readonly ByteString[], reply: Reply): Repl
 
 /** Returns undefined if the script isn't one of the locks'. */
 export function describeLockScript(sha: string, keys: readonly ByteString[]): string | undefined {
+  if (sha === ENTER_SHA1) return `enter ${keys.map((key) => toText(key)).join(', ')}`;
   const [name] = Object.entries(loadScripts()).find(([, { sha1 }]) => sha1 === sha) ?? [];
   if (name === undefined) return undefined;
   const resources = findLockedResources(keys.map((key) => toText(key)));

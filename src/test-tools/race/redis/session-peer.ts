@@ -9,7 +9,7 @@ import {
 } from '../../../embedded/core/client/session.ts';
 import type { Step } from '../runtime/actor.ts';
 import { formatReply } from './format-reply.ts';
-import { withoutReplyTag } from './lock-scripts.ts';
+import { recordLockReply, withoutReplyTag } from './lock-scripts.ts';
 import { commandName } from './request-formatter.ts';
 import { type RedisServer, type Request, resourceName } from './server.ts';
 
@@ -49,6 +49,8 @@ export class SessionPeer implements Peer {
     if (step !== undefined) {
       step.describeReply = () => formatReply(withoutReplyTag(request.argv, reply));
       step.continuationReason = this.session.transaction === undefined ? undefined : 'transaction';
+      if (step.operations[0]?.lockRole !== undefined)
+        recordLockReply(step, withoutReplyTag(request.argv, reply));
       if (reply instanceof ErrorReply && reply.code === 'NOSCRIPT') step.continuationReason = 'script';
     }
     receive(reply);

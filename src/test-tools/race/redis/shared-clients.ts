@@ -14,6 +14,7 @@ import type { Actor } from '../runtime/actor.ts';
 import type { VirtualClock } from '../runtime/clock.ts';
 import { isHandshake } from './connection.ts';
 import type { RedisHost } from './host.ts';
+import { isLockProtocol } from './lock-scripts.ts';
 import { commandName } from './request-formatter.ts';
 
 interface ClientOrigin {
@@ -109,11 +110,13 @@ export class SharedClients implements CommandRouter {
     if ((isHandshake(name) && !mustQueue) || control.isClosed()) return false;
     const isShared = this.ensureConnected(control);
     if (actor === undefined) return false;
+    const argv = command.argv().map(toBytes);
+    if (!mustQueue && isLockProtocol(argv, host.runtime.locks)) return false;
     if (!isShared) {
       host.recordCallSite(actor, name);
       return false;
     }
-    const operation = host.createOperation(actor, command.argv().map(toBytes), {
+    const operation = host.createOperation(actor, argv, {
       queueOwner,
       sharedConnection: queueOwner,
       isReady: () => control.isReady() || control.isClosed(),

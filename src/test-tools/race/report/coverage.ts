@@ -10,6 +10,13 @@ const REUSED_SETUP_WARNING =
   '`setup` does something different each time, so the Redis data of one call was used for all schedules. Make `setup` repeatable, so that it can reset your variables too';
 const NO_WRITES_WARNING =
   'no caller changed anything in any schedule, so they may never reach the code that you want to test. Check the rows that `setup` creates. If they have to be due, date them a minute back, because `Date` stands still while the clock of the database runs on';
+const LOST_LOCK_WARNINGS = {
+  'no loss':
+    "no caller lost a lock, because none ran a step or slept while it held a tidelock lock. For another library's lock, or that of tidelock-redlock 0.11 or older, use the `expiry` fault",
+  'no successor':
+    'nobody took over a lock while the caller that had lost it was still working. Add a caller that has to wait for the same lock',
+  'taken over': undefined,
+};
 
 export interface SearchCaveats {
   /** The reasons why the search was incomplete. */
@@ -56,6 +63,7 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
     coverage.collision && describeCollision(coverage.collision),
     ...listBlindSpots(runner),
     runner.callerFailures.coverageWarning,
+    runner.scenario.faults.includes('lost lock') && LOST_LOCK_WARNINGS[runner.sandbox.runtime.locks.coverage],
     !databases.isEmpty && !databases.hasSeenRowChange && !runner.hasWritten && NO_WRITES_WARNING,
   ].filter((each) => typeof each === 'string');
   const unshared = describeUnsharedData(runner);

@@ -41,6 +41,10 @@ export function buildTable(
   const toRow = (event: TraceEvent): Omit<Row, 'stepLabel'> => {
     if (event.kind === 'wait') return { column: undefined, text: `${event.ms} ms pass`, location: '' };
     if (event.kind === 'expiry') return { column: undefined, text: `${event.key} expires`, location: '' };
+    if (event.kind === 'lost lock') {
+      const text = `loses its lock on ${event.resources.join(', ')} ${event.isNoticed ? 'in a long pause' : 'without noticing'}`;
+      return { column: callers.indexOf(event.caller), text, location: '' };
+    }
     if (event.kind === 'crash')
       return { column: callers.indexOf(event.caller), text: 'crashes', location: '' };
     const reply =
@@ -79,7 +83,7 @@ export function buildTable(
 }
 
 /** Formats a step's commands, such as `SET seats 0` or `MULTI INCR visits; EXPIRE visits 10 EXEC`. */
-function describeRequest({ operations }: Step): string {
+export function describeRequest({ operations }: Step): string {
   const texts = operations.map((operation) => operation.describe());
   return texts[0] === 'MULTI' && texts.at(-1) === 'EXEC'
     ? `MULTI ${texts.slice(1, -1).join('; ')} EXEC`

@@ -49,12 +49,17 @@ export interface Operation {
   isReady?(): boolean;
   /** Set for a worker's command on its job queue. The timing of `housekeeping` can't matter to the application. */
   queueRole?(): 'housekeeping' | 'job' | undefined;
+  /** Only set if acquisitions are single steps. */
+  readonly lockRole?: LockRole | undefined;
   /** Whether this fault can be injected into the operation. */
   allowsFault?(fault: OperationFault): boolean;
   /** Formats the operation with its arguments. For a report it may shorten them, unless `isVerbatim` is set. */
   describe(options?: { readonly isVerbatim: boolean }): string;
   run(step: Step): void;
 }
+
+/** The purpose of a lock client's operation. A `try` is an acquisition that may give up without any time passing. */
+export type LockRole = 'acquire' | 'try' | 'extend' | 'release' | 'other';
 
 export interface QueuePosition {
   readonly connection: object;
@@ -117,16 +122,19 @@ export class Step {
   sharesPacket = false;
   /** Whether the step has run a query on a driver that tidelock hooks. */
   usesDatabase = false;
+  hasWritten = false;
+  /** Whether the step has acquired a lock that another caller had lost. */
+  takesOverLock = false;
   operations: readonly Operation[] = [];
   /** Describes the reply. Undefined while the step is in progress. */
   describeReply: (() => string) | undefined;
   /** The step was blocked, so other steps ran before its reply. */
   wasBlocked = false;
   /**
-   * Set if the actor's next command is also part of this step. That happens while the actor is inside MULTI, and when
-   * it is about to resend a script after a NOSCRIPT error.
+   * Set if the actor's next command is also part of this step. That happens while the actor is inside MULTI, when
+   * it is about to resend a script after a NOSCRIPT error, and when a lock's script has asked for another request.
    */
-  continuationReason: 'transaction' | 'script' | undefined;
+  continuationReason: 'transaction' | 'script' | 'lock' | undefined;
 
   constructor(actor: Actor, fault?: OperationFault) {
     this.actor = actor;

@@ -11,6 +11,7 @@ import { EXPLORING_KEY } from '../../../base/debug/exploration.ts';
 import {
   nextTick,
   realClearTimeout,
+  realMonotonicMs,
   realQueueMicrotask,
   realSetImmediate,
   realSetInterval,
@@ -57,7 +58,10 @@ export function createLockWorld(world: World): World {
   return {
     ...world,
     setTimer: (callback, delayMs, options) =>
-      Object.assign(world.setTimer(callback, delayMs), { isHousekeeping: options?.keepsAlive !== true }),
+      Object.assign(world.setTimer(callback, delayMs), {
+        isLockTimer: true,
+        isHousekeeping: options?.keepsAlive !== true,
+      }),
   };
 }
 
@@ -120,12 +124,18 @@ export function patchTime(runtime: RaceRuntime, world: World, patches: Patches):
 /**
  * Patches RealWorld, through which tidelock's locks bypass the global timers, so that locks created before the
  * exploration also use virtual time.
+ * @param prototype that of another copy of the package, such as tidelock-redlock
  */
-export function patchRealWorld(runtime: RaceRuntime, world: World, patches: Patches): void {
-  const startMs = new RealWorld().monotonicMs();
+export function patchRealWorld(
+  runtime: RaceRuntime,
+  world: World,
+  patches: Patches,
+  prototype: object = RealWorld.prototype,
+): void {
+  const startMs = realMonotonicMs();
   const virtual: World = { ...createLockWorld(world), monotonicMs: () => startMs + world.monotonicMs() };
   for (const name of ['nowMs', 'nowMicros', 'monotonicMs', 'random', 'randomName', 'setTimer'] as const)
-    patches.intercept(RealWorld.prototype, name, (real, self, args) =>
+    patches.intercept(prototype, name, (real, self, args) =>
       // Use real time for code that no caller or hook started, such as other embedded servers in this process.
       runtime.originActor?.hasStarted ? Reflect.apply(virtual[name], virtual, args) : real.apply(self, args),
     );

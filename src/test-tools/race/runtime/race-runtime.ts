@@ -6,6 +6,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { realClearTimeout, realSetImmediate, realSetTimeout } from '../../../base/event-loop.ts';
 import { Actor, type CallStack, type QueuePosition, type Step } from './actor.ts';
 import { VirtualClock } from './clock.ts';
+import { GrantedLocks } from './granted-locks.ts';
 import { LateReplies } from './late-replies.ts';
 
 /** How many stack frames to record. This is enough to reach the application's code from inside a client library. */
@@ -65,6 +66,7 @@ export class RaceRuntime {
   /** Called for a step that couldn't wait for the scheduler, such as a query of better-sqlite3. */
   onSynchronousStep = (_step: Step): void => {};
   readonly lateReplies = new LateReplies();
+  readonly locks = new GrantedLocks();
   /** Counts all observable events. */
   activityCount = 0;
   readonly #storage = new AsyncLocalStorage<ActorContext>();
@@ -161,6 +163,7 @@ export class RaceRuntime {
     const { hasUnreferencedSleeps } = this.clock;
     this.clock = Object.assign(new VirtualClock(this.startMs, this.freezesClock), { hasUnreferencedSleeps });
     this.seeded = [];
+    this.locks.beginSchedule();
     this.isTracing = isTracing;
     this.needsRestart = false;
     this.openCallCount = 0;

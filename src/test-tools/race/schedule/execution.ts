@@ -1,10 +1,12 @@
 /** One real run of the callers: lists the moves that are possible, and makes the one that is chosen. */
 import { toText } from '../../../base/bytes.ts';
-import { resourceName } from '../redis/server.ts';
+import { removeInternalLockKeys } from '../redis/final-data.ts';
+import { type KeyLocation, resourceName } from '../redis/server.ts';
 import { Actor, callerLetter, Footprint, type Operation, Step } from '../runtime/actor.ts';
 import { STEPS_RESOURCE } from '../step/scheduled-call.ts';
 import { BACKGROUND_GRACE_MS, releaseResources } from './clean-up.ts';
 import { Latency } from './latency.ts';
+import { LockFaults, type LossEvent } from './lock-faults.ts';
 import {
   callerOfMove,
   delaysReply,
@@ -57,6 +59,7 @@ export interface ExecutionModel {
 /** An entry in the report of a schedule. */
 export type TraceEvent =
   | Step
+  | LossEvent
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'crash'; readonly caller: number }
   | { readonly kind: 'expiry'; readonly key: string };
@@ -87,6 +90,7 @@ export class Execution {
   readonly #model: ExecutionModel;
   readonly #choices: StepChoices;
   readonly #latency: Latency;
+  readonly #lockFaults: LockFaults;
   #hasFault = false;
   /** Whether every caller has started after the earlier ones had finished. */
   #isSerial = true;
@@ -112,6 +116,7 @@ export class Execution {
     );
     this.#choices = new StepChoices(this.actors, sandbox.runtime.lateReplies, model.memoryModel);
     this.#latency = new Latency(sandbox, this.actors);
+    this.#lockFaults = new LockFaults(sandbox, this.actors, model.memoryModel);
     this.pendingTimers = new PendingTimers(sandbox, this.actors);
     this.clockTimesMs = [this.nowMs];
     this.#writeCountAtLastWait = this.#writeCount;
@@ -172,7 +177,7 @@ export class Execution {
 
   /** Returns the possible moves. Only callers that `startable` accepts may be started. */
   possibleMoves(startable: (caller: number) => boolean): readonly Move[] {
-    const moves = this.#listMoves(startable);
+    const moves = this.#lockFaults.reduce(this.#listMoves(startable));
     if (!this.#latency.isRedundant) return moves;
     const move = pickDefaultMove(moves, undefined);
     return move === undefined ? [] : [move];
@@ -206,7 +211,7 @@ export class Execution {
         : [wait, ...(isPolling ? [] : [...starts, ...starts.flatMap(align)])];
     if (moves.length === 0 && this.#spinningActor !== undefined)
       moves.push(...this.#stepsOf(this.#spinningActor));
-    return moves.length === 0 ? moves : [...moves, ...this.#listCrashAndExpiryMoves()];
+    return moves.length === 0 ? moves : [...moves, ...this.#listFaultMoves()];
   }
 
   /** A BullMQ worker sets a timer of 1 ms when it starts. Letting callers start before it would triple the search. */
@@ -245,21 +250,32 @@ export class Execution {
     return !this.#hasFault && this.#options.faults.includes(fault);
   }
 
-  #listCrashAndExpiryMoves(): readonly Move[] {
+  #listFaultMoves(): readonly Move[] {
     // A late reply makes no difference to a caller that crashes.
     const crashes =
       this.#allowsFault('crash') && this.#sandbox.runtime.lateReplies.isEmpty ? this.runningActors : [];
-    const expiries = this.#allowsFault('expiry') ? this.#sandbox.host.server.keysWithTtl : [];
+    const expiries = this.#allowsFault('expiry') ? this.#listExpiringKeys() : [];
     return [
       ...crashes.map(({ index }): Move => ({ kind: 'crash', caller: index })),
       ...expiries.map((place): Move => ({ kind: 'expiry', ...place })),
+      ...(this.#allowsFault('lost lock') ? this.#lockFaults.listLosses() : []),
     ];
+  }
+
+  #listExpiringKeys(): readonly KeyLocation[] {
+    const { server } = this.#sandbox.host;
+    const usesLocks = this.#sandbox.runtime.locks.grants.length > 0;
+    return usesLocks ? removeInternalLockKeys(server, server.keysWithTtl) : server.keysWithTtl;
   }
 
   /** Returns the move that advances time to the next timer or timeout, unless waiting can't lead to progress. */
   #findWaitMove(canStart: boolean): (Move & { kind: 'wait' }) | undefined {
-    const { host, timerPolicy } = this.#sandbox;
-    let atMs = Math.min(host.nextTimeoutAtMs, ...this.actors.map((actor) => timerPolicy.wakesAtMs(actor)));
+    const { host, timerPolicy, lockSteps } = this.#sandbox;
+    let atMs = Math.min(
+      host.nextTimeoutAtMs,
+      lockSteps.nextWakeUpAtMs,
+      ...this.actors.map((actor) => timerPolicy.wakesAtMs(actor)),
+    );
     const isIdle = this.#idlePollCount >= MAX_IDLE_POLLS;
     if (!this.#isClientRunning) {
       const hasBackground = this.actors.some(({ role, hasCrashed }) => role === 'background' && !hasCrashed);
@@ -303,6 +319,7 @@ export class Execution {
       if (hasWoken || callerOfMove(move) === actor.index)
         this.#lastMoveIndexes[actor.index] = this.moves.length - 1;
     }
+    this.#lockFaults.endMove(move, move.kind === 'step' ? this.#lastStep : undefined);
     await this.#awaitBlockedCallers();
     this.#latency.endMove(move, this.#lastStep);
     const mover = 'caller' in move ? this.#actorAt(move.caller) : undefined;
@@ -340,7 +357,7 @@ export class Execution {
       await this.#startActor(this.#actorAt(move.caller));
       return footprint;
     }
-    footprint.conflictsWithAll = true;
+    footprint.conflictsWithAll = move.kind !== 'lost lock';
     if (move.kind === 'wait') {
       const { timerPolicy } = this.#sandbox;
       const woken = this.#sleepingActors.find((each) => timerPolicy.wakesAtMs(each) === this.nowMs + move.ms);
@@ -349,9 +366,11 @@ export class Execution {
       this.#isSerial &&= !isLatency(move);
       if (woken !== undefined && this.#isSerial && !this.#hasFault) timerPolicy.recordWakeUp(woken);
     } else if (move.kind === 'crash') await this.#crashCaller(move.caller);
+    else if (move.kind === 'lost lock') this.events.push(this.#lockFaults.takeLocks(move, footprint));
     else {
       this.events.push({ kind: 'expiry', key: toText(move.key) });
       footprint.writes.add(resourceName(move));
+      this.#lockFaults.recordExpiry(move);
       this.#sandbox.host.server.runInternalCommand(move.db, 'DEL', move.key);
     }
     await this.#settle();
@@ -413,7 +432,10 @@ export class Execution {
         step.continuationReason === undefined
           ? undefined
           : actor.readyOperations.find((each) => each.queueOwner === queueOwner);
+      if (step.continuationReason === 'lock' && next?.lockRole === undefined) break;
     }
+    runtime.locks.protocol = undefined;
+    step.hasWritten ||= step.operations[0]?.kind === 'command' && step.footprint.writes.size > 0;
     this.hasOverlappingJobs ||=
       actor.role === 'background' && this.#sandbox.host.server.overlapsAnotherJob(step.footprint);
     step.wasBlocked ||= step.describeReply === undefined;

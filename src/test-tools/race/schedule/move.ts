@@ -7,13 +7,21 @@ import type { OperationFault } from '../runtime/actor.ts';
  *
  * - `'crash'`: a caller dies between two steps.
  * - `'expiry'`: a key with a TTL expires early.
+ * - `'lost lock'`: a caller loses its tidelock locks, in a long pause or without noticing, and then continues.
  * - `'lost reply'`: a command runs, but the connection breaks before its reply arrives.
  * - `'lag'`: a replica that is missing the last write answers a read.
  * - `'split pipeline'`: has no effect, because other callers can always run between the commands of a pipeline.
  */
-export type Fault = 'crash' | 'expiry' | 'lost reply' | 'lag' | 'split pipeline';
+export type Fault = 'crash' | 'expiry' | 'lost lock' | 'lost reply' | 'lag' | 'split pipeline';
 
-export const FAULT_KINDS: readonly Fault[] = ['crash', 'expiry', 'lost reply', 'lag', 'split pipeline'];
+export const FAULT_KINDS: readonly Fault[] = [
+  'crash',
+  'expiry',
+  'lost lock',
+  'lost reply',
+  'lag',
+  'split pipeline',
+];
 
 /** The state of a sleeper that may be polling. */
 export interface Poll {
@@ -53,6 +61,7 @@ export type Move =
       readonly polls?: readonly Poll[];
     }
   | { readonly kind: 'crash'; readonly caller: number }
+  | { readonly kind: 'lost lock'; readonly caller: number; readonly isNoticed: boolean }
   | ({ readonly kind: 'expiry' } & KeyLocation);
 
 /** Returns a string key that identifies a move. */
@@ -60,6 +69,7 @@ export function moveId(move: Move): string {
   if (move.kind === 'step')
     return `${move.caller}.${move.operationIndex}${move.fault ?? ''}${move.isReplyLate ? ' late' : ''}${move.sharesPacket ? '&' : ''}`;
   if (move.kind === 'expiry') return `expiry ${move.db} ${move.key}`;
+  if (move.kind === 'lost lock') return `lost lock ${move.caller} ${move.isNoticed}`;
   if (move.kind === 'wait') return move.isLatency ? 'latency' : 'wait';
   return move.kind === 'start' ? `start ${move.caller}+${move.afterMs ?? 0}` : `crash ${move.caller}`;
 }
@@ -79,9 +89,7 @@ export function isPlainStep(move: Move): boolean {
 }
 
 export function isFault(move: Move): boolean {
-  return (
-    move.kind === 'crash' || move.kind === 'expiry' || (move.kind === 'step' && move.fault !== undefined)
-  );
+  return move.kind === 'step' ? move.fault !== undefined : move.kind !== 'start' && move.kind !== 'wait';
 }
 
 /** Returns the caller that a move starts or advances, if any. */

@@ -3,6 +3,7 @@
  * each step.
  *
  * - After a letter, `!` crashes the caller, `?` loses the reply, and `~` reads from a lagging replica.
+ * - After a letter, `%` pauses the caller until its locks have expired, and `/` removes them without telling it.
  * - After a letter, `^` delays the reply. Delivering it is another step of that caller.
  * - After a letter, `&` delivers the reply in one packet with that of the next step.
  * - After a letter, a number from 2 up picks another of the caller's connections, and `0` only starts the caller.
@@ -10,6 +11,7 @@
  * - A final `.` leaves out the callers whose letter doesn't appear.
  * - At the start, `@1800000000000` sets the clock, then `*` makes connecting a step, and then `_` puts
  *   the sleeps of mocks and of saved functions on the virtual clock, and makes steps of capitalised methods.
+ *   After those, `:` makes each acquisition of a tidelock lock one step. A lost lock implies that.
  *
  * Users keep these codes in their tests, so their meaning must never change.
  */
@@ -27,6 +29,7 @@ export interface ReplayCode {
   readonly omitsOtherCallers: boolean;
   readonly hasConnectSteps: boolean;
   readonly isNewer: boolean;
+  readonly hasAtomicLocks: boolean;
   /** The time at which the clock starts, if the schedule depends on it. */
   readonly startMs: number | undefined;
 }
@@ -35,18 +38,29 @@ const SUFFIX_BY_FAULT = { 'lost reply': '?', lag: '~' } as const;
 /** Matches a suffix that consists of at least ten repetitions of one pattern. */
 const REPEATED_SUFFIX_PATTERN = /(.{1,40}?)\1{9,}$/;
 const MOVE_PATTERN =
-  /(?<letter>[a-z])(?<line>\d*)(?<mark>[!?~^&]?)|\+(?<ms>\d+(?:\.\d+)?)(?<latency>~?)|-(?:"(?<quoted>[^"]*)"|(?<key>\S+))|(?<stop>\.$)|\s+/y;
+  /(?<letter>[a-z])(?<line>\d*)(?<mark>[!%/?~^&]?)|\+(?<ms>\d+(?:\.\d+)?)(?<latency>~?)|-(?:"(?<quoted>[^"]*)"|(?<key>\S+))|(?<stop>\.$)|\s+/y;
 
-const PREFIX_PATTERN = /^(?:@(?<start>\d+))?(?<connects>\*)?(?<newer>_)?/;
+const PREFIX_PATTERN = /^(?:@(?<start>\d+))?(?<connects>\*)?(?<newer>_)?(?<atomic>:)?/;
 
 export function formatReplayCode(
   moves: readonly Move[],
-  { omitsOthers = false, isEndless = false, hasConnectSteps = false, isNewer = false } = {},
+  {
+    omitsOthers = false,
+    isEndless = false,
+    hasConnectSteps = false,
+    isNewer = false,
+    hasAtomicLocks = false,
+  } = {},
 ): string {
   const code = moves.map((move, at) => formatMove(move, moves[at + 1])).join('');
+  const locks = hasAtomicLocks && !losesLock(moves) ? ':' : '';
   // Shorten an endless polling loop to one iteration. That is enough to reproduce it, because on replay the callers
   // keep running after the replay code ends.
-  return `${hasConnectSteps ? '*' : ''}${isNewer ? '_' : ''}${isEndless ? code.replace(REPEATED_SUFFIX_PATTERN, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
+  return `${hasConnectSteps ? '*' : ''}${isNewer ? '_' : ''}${locks}${isEndless ? code.replace(REPEATED_SUFFIX_PATTERN, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
+}
+
+function losesLock(moves: readonly ReplayMove[]): boolean {
+  return moves.some(({ kind }) => kind === 'lost lock');
 }
 
 function formatMove(move: Move, next: Move | undefined): string {
@@ -59,6 +73,8 @@ function formatMove(move: Move, next: Move | undefined): string {
       return `${callerLetter(move.caller)}${move.operationIndex > 0 ? move.operationIndex + 1 : ''}${move.fault ? SUFFIX_BY_FAULT[move.fault] : ''}${move.isReplyLate ? '^' : ''}${move.sharesPacket ? '&' : ''}`;
     case 'crash':
       return `${callerLetter(move.caller)}!`;
+    case 'lost lock':
+      return `${callerLetter(move.caller)}${move.isNoticed ? '%' : '/'}`;
     case 'wait':
       return `+${move.ms}${move.isLatency ? '~' : ''}`;
     case 'expiry': {
@@ -75,7 +91,7 @@ export function parseReplayCode(code: string): ReplayCode {
   const moves: ReplayMove[] = [];
   let omitsOtherCallers = false;
   const prefix = PREFIX_PATTERN.exec(code);
-  const { start, connects, newer } = prefix?.groups ?? {};
+  const { start, connects, newer, atomic } = prefix?.groups ?? {};
   for (MOVE_PATTERN.lastIndex = prefix?.[0].length ?? 0; MOVE_PATTERN.lastIndex < code.length; ) {
     const at = MOVE_PATTERN.lastIndex;
     const groups = MOVE_PATTERN.exec(code)?.groups;
@@ -88,7 +104,8 @@ export function parseReplayCode(code: string): ReplayCode {
     if (token !== undefined) moves.push(token);
   }
   const startMs = start ? Number(start) : undefined;
-  return { moves, omitsOtherCallers, hasConnectSteps: !!connects, isNewer: !!newer, startMs };
+  const hasAtomicLocks = atomic !== undefined || losesLock(moves);
+  return { moves, omitsOtherCallers, hasConnectSteps: !!connects, isNewer: !!newer, hasAtomicLocks, startMs };
 }
 
 function parseMove(groups: Record<string, string | undefined>): ReplayMove | undefined {
@@ -98,6 +115,7 @@ function parseMove(groups: Record<string, string | undefined>): ReplayMove | und
   if (letter === undefined) return undefined;
   const caller = callerIndex(letter);
   if (mark === '!') return { kind: 'crash', caller };
+  if (mark === '%' || mark === '/') return { kind: 'lost lock', caller, isNoticed: mark === '%' };
   if (line === '0') return { kind: 'start', caller };
   const fault = mark === '?' ? 'lost reply' : mark === '~' ? 'lag' : undefined;
   const delay = { isReplyLate: mark === '^', sharesPacket: mark === '&' };

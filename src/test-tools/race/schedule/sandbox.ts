@@ -17,13 +17,15 @@ import { QueryScheduler } from '../database/query-scheduler.ts';
 import { type HostOptions, RedisHost } from '../redis/host.ts';
 import { SharedClients } from '../redis/shared-clients.ts';
 import { patchUpstash } from '../redis/upstash.ts';
-import { Actor, type CallOutcome } from '../runtime/actor.ts';
+import { Actor, type CallOutcome, Step } from '../runtime/actor.ts';
+import type { VirtualTimer } from '../runtime/clock.ts';
 import { createWorld, patchRandom, patchRealWorld, patchTime } from '../runtime/globals.ts';
 import { HANG_TIMEOUT_MS, Quiescence } from '../runtime/quiescence.ts';
 import { RaceRuntime } from '../runtime/race-runtime.ts';
 import { RealIo } from '../runtime/real-io.ts';
 import { watchRealTimers } from '../runtime/real-timers.ts';
 import { StepInstrumenter } from '../step/instrument.ts';
+import { LockSteps } from './lock-steps.ts';
 import { TimerPolicy } from './timer-policy.ts';
 
 /** How long clients get to reconnect to their own server at the end. */
@@ -45,6 +47,7 @@ export class Sandbox {
   readonly world: World;
   readonly timerPolicy: TimerPolicy;
   readonly host: RedisHost;
+  readonly lockSteps: LockSteps;
   readonly io: RealIo;
   readonly quiescence: Quiescence;
   readonly stepInstrumenter: StepInstrumenter;
@@ -74,6 +77,7 @@ export class Sandbox {
     this.world = createWorld(runtime);
     this.timerPolicy = new TimerPolicy(runtime);
     this.host = new RedisHost(runtime, options);
+    this.lockSteps = new LockSteps(runtime, this.host.server);
     this.#clients = new SharedClients(this.host);
     this.#clientHooks = new LibraryHooks(CLIENT_LIBRARIES, this.#clients, patches);
     this.stepInstrumenter = new StepInstrumenter(runtime, patches);
@@ -94,6 +98,7 @@ export class Sandbox {
     patchTime(runtime, this.world, patches);
     patchRandom(this.world, patches);
     patchRealWorld(runtime, this.world, patches);
+    this.lockSteps.install(this.world, patches);
     patchUpstash(this.host, options.environment, patches);
     this.host.willConnect = () => this.hookClients();
     syncBuiltinESMExports();
@@ -171,13 +176,23 @@ export class Sandbox {
         owner.role === 'client' && !owner.callOutcome && owner.isIdle && timer.dueAtMs < untilMs;
       if (timer.isReferenced && owner.isScheduled && !owner.callOutcome && this.io.hasChildProcess(owner))
         runtime.setAside(CHILD_PROCESS_REASON);
-      timer.callback();
+      if (timer.isLockTimer && runtime.locks.areAtomic) await this.#fireLockTimer(timer);
+      else timer.callback();
       if (timer.isReferenced || maySleep) await runtime.nextEventLoopTurn();
       if (maySleep && !timer.isReferenced && !timer.isAbortTimeout && owner.activityCount > activityCount)
         runtime.learnUnreferencedSleeps();
     }
     runtime.clock.elapsedMs = untilMs;
     this.host.timeOutBlockedCommands();
+  }
+
+  /** Lets a lock client renew or confirm its locks without a step. */
+  async #fireLockTimer({ owner, callback }: VirtualTimer): Promise<void> {
+    const { locks } = this.runtime;
+    locks.protocol = { step: new Step(owner), hasReturned: false };
+    callback();
+    await this.quiescence.settle([]);
+    locks.protocol = undefined;
   }
 
   createHangError(name: string, actor: Actor): Error {

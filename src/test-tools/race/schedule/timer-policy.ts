@@ -115,7 +115,14 @@ export class TimerPolicy {
   /** Returns the timer on which an actor sleeps. The timer of one that waits for something else too is a timeout. */
   findSleep(actor: Actor): VirtualTimer | undefined {
     if (!actor.isIdle || !Number.isFinite(this.wakesAtMs(actor))) return undefined;
-    const timer = this.#findTimer(actor);
+    const { clock, locks } = this.#runtime;
+    let timer = this.#findTimer(actor);
+    if (timer?.isLockTimer && locks.areAtomic) {
+      const isSleep = (each: VirtualTimer) =>
+        !each.isLockTimer && !each.isAbortTimeout && (each.isReferenced || clock.hasUnreferencedSleeps);
+      timer =
+        actor.isFinished && !this.exploresTrailingWork ? undefined : clock.findNextTimer(actor, isSleep);
+    }
     return timer && this.#timeoutDelaysMs.has(timer.delayMs) ? undefined : timer;
   }
 

@@ -6,6 +6,8 @@ import type { Execution } from '../schedule/execution.ts';
 const WORK_COSTS = { run: 6, move: 1, query: 5, script: 2, connection: 6 };
 /** The default budget, in the units of `WORK_COSTS`. */
 const DEFAULT_WORK_BUDGET = 60_000;
+/** A critical section is interleaved once for each caller, each kind of loss and each step at which it may occur. */
+const LOST_LOCK_BUDGET_FACTOR = 5;
 /** How long before its runner would abort a test the search stops. */
 const TIMEOUT_MARGIN_MS = 700;
 /** Beyond this, a search only takes half of the time that its test has left, because another search may follow. */
@@ -17,6 +19,7 @@ interface Limits {
   readonly schedules?: number | undefined;
   /** The time that the test has left, which only applies with the default budget. */
   readonly timeoutMs: number;
+  readonly losesLocks?: boolean;
 }
 
 export class Budget {
@@ -32,11 +35,11 @@ export class Budget {
   readonly #createdAt = hrtime();
   #firstScheduleStartedAt = hrtime();
 
-  constructor({ seconds, schedules, timeoutMs }: Limits) {
+  constructor({ seconds, schedules, timeoutMs, losesLocks }: Limits) {
     const isDefault = seconds === undefined && schedules === undefined;
     this.#maxSeconds = seconds ?? UNLIMITED;
     this.#maxSchedules = schedules ?? UNLIMITED;
-    this.#maxWork = isDefault ? DEFAULT_WORK_BUDGET : UNLIMITED;
+    this.#maxWork = isDefault ? DEFAULT_WORK_BUDGET * (losesLocks ? LOST_LOCK_BUDGET_FACTOR : 1) : UNLIMITED;
     const allowedMs = Math.max(
       timeoutMs / 2,
       Math.min(timeoutMs, TYPICAL_TEST_TIMEOUT_MS) - TIMEOUT_MARGIN_MS,

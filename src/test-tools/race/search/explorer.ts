@@ -320,6 +320,8 @@ export class Explorer {
     let failure =
       (await this.#exploreEach(pairs, SHARED_MEMORY_PREEMPTION_BOUND, 1)) ??
       (await search.explore(SHARED_MEMORY_PREEMPTION_BOUND, 1));
+    // Most of the larger budget for lost locks would go into this optional part.
+    if (scenario.faults.includes('lost lock') && !scenario.needsAllInterleavings) return failure;
     const canFinish = () =>
       !budget.isExhausted(share) && search.estimatedRemainingSchedules <= budget.remainingSchedules;
     while (failure === undefined && search.preemptionBound < UNLIMITED && canFinish())

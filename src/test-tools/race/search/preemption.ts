@@ -18,6 +18,8 @@ export function findLastCaller(
   last: number | undefined,
 ): number | undefined {
   if (isHousekeeping(move)) return last;
+  // A loss pays for the context switch that follows it.
+  if (move.kind === 'lost lock') return undefined;
   return move.kind === 'wait' && runningCallers.length === 0 ? undefined : (callerOfMove(move) ?? last);
 }
 

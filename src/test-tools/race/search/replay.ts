@@ -80,6 +80,10 @@ class ReplayStrategy implements Strategy {
     const name = `caller ${callerLetter(replayMove.caller)}`;
     if (actor === undefined) return `there is no ${name}`;
     if (replayMove.kind === 'start') return actor.hasStarted ? `${name} has already started` : replayMove;
+    if (replayMove.kind === 'lost lock')
+      return runtime.locks.held.some((each) => each.actor === actor)
+        ? replayMove
+        : `${name} holds no lock after step ${events.length}`;
     if (replayMove.kind === 'crash' || replayMove.operationIndex < actor.readyOperations.length)
       return replayMove;
     if (actor.isFinished) return `${name} has already finished after step ${events.length}`;

@@ -1,5 +1,6 @@
 /** Runs one schedule from `setup` to `finally`, with a strategy that picks the moves, and checks the user's invariants. */
 import { describeThrown, readCallResult } from '../check/call-result.ts';
+import { maskFencingTokens } from '../check/fencing-tokens.ts';
 import { NondeterminismMasker } from '../check/nondeterminism-masker.ts';
 import { captureOutcome, type Outcome } from '../check/outcome.ts';
 import { RandomIdMasker } from '../check/random-id-masker.ts';
@@ -179,7 +180,8 @@ export class Runner {
           `caller ${callerLetter(index)} returns ${part}, which can't be compared between schedules. Return plain data such as a status or an ID, or check the results in \`finally\``,
         );
     }
-    const outcome = await captureOutcome(execution, this.sandbox, this.scenario.refused);
+    const captured = await captureOutcome(execution, this.sandbox, this.scenario.refused);
+    const outcome = maskFencingTokens(captured, runtime.locks);
     return this.nondeterminismMasker.mask(
       databases.isEmpty ? outcome : maskDatabaseTimes(outcome, runtime.startMs),
     );
@@ -224,6 +226,7 @@ export class Runner {
     const { runtime, host, databases } = this.sandbox;
     const { openedConnectionCount } = host;
     runtime.beginSchedule(level === 'report');
+    this.sandbox.lockSteps.beginSchedule();
     host.server.reset();
     await databases.restore();
     if (this.restoreSetupData === undefined) await this.scenario.prepare();

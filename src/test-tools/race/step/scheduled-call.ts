@@ -196,6 +196,7 @@ export class ScheduledCall {
     const kind = this.#lastStep?.usesDatabase ? 'query' : 'call';
     const { writes, possibleWrites } = this.#actor;
     if (isWrite && !changedNothing(result)) {
+      if (this.#lastStep !== undefined) this.#lastStep.hasWritten = true;
       if (this.#options.isUncertain)
         possibleWrites.push({ kind: 'uncertain call', text, mayBeHarmless: true });
       else writes.push({ kind, text, mayBeHarmless: mayHaveChangedNothing(result) });

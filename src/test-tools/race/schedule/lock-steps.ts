@@ -1,0 +1,231 @@
+/**
+ * Connects the explorer to tidelock's lock clients. If a fault can take a lock away, the search is about the code under the
+ * lock, and the protocol is left to its model checker: an acquisition is then one step, which is disabled while it would
+ * wait, as a mutex is in the CHESS checker. That step runs the real client and its scripts.
+ *
+ * A call still waits in the real client if no other caller's grant is in its way, but, say, a key that `setup` has written.
+ */
+import { AsyncResource } from 'node:async_hooks';
+import { fromText } from '../../../base/bytes.ts';
+import {
+  type ExploredCall,
+  type ExploredClient,
+  type ExploredLock,
+  type ExploredRequest,
+  LOCK_CALL_KEY,
+  type LockCallObserver,
+} from '../../../base/debug/exploration.ts';
+import { RealWorld, type World } from '../../../base/world.ts';
+import { type LockRequest, parseRequest } from '../../../locks/redlock/lock-request.ts';
+import { QuorumLocks } from '../../../locks/redlock/quorum-locks.ts';
+import type { Patches } from '../../intercept/base/patches.ts';
+import { oncePerProcess } from '../../intercept/base/realm.ts';
+import { type KeyLocation, type RedisServer, resourceName } from '../redis/server.ts';
+import { type Actor, Step } from '../runtime/actor.ts';
+import { patchRealWorld } from '../runtime/globals.ts';
+import { excludes, type Grant } from '../runtime/granted-locks.ts';
+import type { RaceRuntime } from '../runtime/race-runtime.ts';
+
+interface Waiter {
+  readonly actor: Actor;
+  readonly request: ExploredRequest;
+  readonly givesUpAtMs: number;
+}
+
+/**
+ * The largest fencing token so far, by the time at which the schedules start. Redis is emptied before each schedule, but a
+ * fence in a database keeps its marks, and would reject the same tokens if they were issued again.
+ */
+const highestTokens = oncePerProcess('race tokens', () => new Map<number, number>());
+
+export class LockSteps {
+  hasSeenCalls = false;
+  readonly #runtime: RaceRuntime;
+  readonly #server: RedisServer;
+  readonly #waiters = new Set<Waiter>();
+  readonly #locationsByGrant = new WeakMap<Grant, readonly KeyLocation[]>();
+  /** The stored keys for each list of requested keys. A client's database or key prefix can make them differ. */
+  readonly #storedKeysByName = new Map<string, string>();
+  #hasAmbiguousNames = false;
+  #tokenFloor = 0;
+
+  constructor(runtime: RaceRuntime, server: RedisServer) {
+    this.#runtime = runtime;
+    this.#server = server;
+  }
+
+  install(world: World, patches: Patches): void {
+    const patchedWorlds = new Set<object>([RealWorld.prototype]);
+    const observe: LockCallObserver = (realWorld) => {
+      if (this.#runtime.locks.areAtomic && !patchedWorlds.has(realWorld)) {
+        patchedWorlds.add(realWorld);
+        patchRealWorld(this.#runtime, world, patches, realWorld);
+      }
+      this.hasSeenCalls = true;
+      return this.#observeCall();
+    };
+    patches.define(globalThis, LOCK_CALL_KEY, { value: observe });
+    this.#interceptAcquisitions(patches);
+  }
+
+  #interceptAcquisitions(patches: Patches): void {
+    const { locks } = this.#runtime;
+    patches.intercept<QuorumLocks>(QuorumLocks.prototype, 'acquire', (real, self, args) => {
+      if (!locks.areAtomic) return real.apply(self, args);
+      const [resources, options = {}] = args as Parameters<QuorumLocks['acquire']>;
+      return new Promise((resolve) =>
+        resolve(self.acquireValidated(parseRequest(self.context, resources, options))),
+      );
+    });
+    patches.intercept<QuorumLocks>(QuorumLocks.prototype, 'acquireValidated', (real, self, args) => {
+      if (!locks.areAtomic) return real.apply(self, args);
+      const request = args[0] as LockRequest;
+      return new Promise((resolve) => {
+        if (!request.asyncContext.exploredCall?.defer(self, request, resolve))
+          resolve(real.apply(self, args));
+      });
+    });
+  }
+
+  beginSchedule(): void {
+    this.#waiters.clear();
+    this.#tokenFloor = highestTokens.get(this.#runtime.startMs) ?? 0;
+  }
+
+  /** When a waiting call next gives up, or sees a lock expire. */
+  get nextWakeUpAtMs(): number {
+    const { clock, locks } = this.#runtime;
+    const blocked = [...this.#waiters].filter((each) => !each.actor.isFinished && this.#mustWait(each));
+    const expiriesMs = (blocked.length > 0 ? locks.grants : [])
+      .flatMap((grant) => this.#listStoredKeys(grant))
+      .map(({ db, key }) => this.#server.runInternalCommand(db, 'PTTL', key) as number)
+      .flatMap((ttlMs) => (ttlMs < 0 ? [] : clock.elapsedMs + ttlMs + 1));
+    // An `AbortSignal.timeout` is unreferenced, so the scheduler wouldn't wait for it otherwise.
+    const abortsMs = blocked.flatMap(
+      ({ actor, request }) => (request.options.signal && clock.findNextTimer(actor)?.dueAtMs) ?? [],
+    );
+    return Math.min(...blocked.map(({ givesUpAtMs }) => givesUpAtMs), ...abortsMs, ...expiriesMs);
+  }
+
+  /** Removes a lock from Redis, and leaves those of other readers. */
+  removeLock(grant: Grant): void {
+    for (const { db, key } of this.#listStoredKeys(grant))
+      if (this.#server.runInternalCommand(db, 'ZREM', key, fromText(grant.lock.value)) !== 1)
+        this.#server.runInternalCommand(db, 'DEL', key);
+  }
+
+  #listStoredKeys(grant: Grant): readonly KeyLocation[] {
+    return this.#locationsByGrant.get(grant)?.filter((each) => this.#stores(each, grant.lock)) ?? [];
+  }
+
+  /** A lock's key is a string, or the sorted set of its readers. */
+  #stores({ db, key }: KeyLocation, { value }: ExploredLock): boolean {
+    const stored = this.#server.runInternalCommand(db, 'GET', key);
+    if (typeof stored === 'string') return `${stored}|`.startsWith(`${fromText(value)}|`);
+    return (
+      stored !== null &&
+      typeof this.#server.runInternalCommand(db, 'ZRANK', key, fromText(value)) === 'number'
+    );
+  }
+
+  #observeCall(): ExploredCall {
+    const runtime = this.#runtime;
+    const { actor } = runtime.context;
+    let deferred: ExploredRequest | undefined;
+    return {
+      defer: (client, request, resolve) => {
+        if (!runtime.locks.areAtomic || deferred !== undefined) return false;
+        client.context.tokenHints.recordToken(this.#tokenFloor);
+        if (runtime.scheduledActor !== actor) return false;
+        deferred = request;
+        resolve(this.#schedule(actor, client, request));
+        return true;
+      },
+      onGrant: (lock) => this.#recordGrant(actor, lock, deferred),
+    };
+  }
+
+  #recordGrant(actor: Actor, lock: ExploredLock, request: ExploredRequest | undefined): void {
+    const { locks, startMs } = this.#runtime;
+    const locations = locks.areAtomic
+      ? this.#server.keysWithTtl.filter((each) => this.#stores(each, lock))
+      : [];
+    const grant = { actor, lock, request, keys: locations.map(resourceName).sort() };
+    this.#locationsByGrant.set(grant, locations);
+    locks.recordGrant(grant);
+    highestTokens.set(startMs, Math.max(lock.token, highestTokens.get(startMs) ?? 0));
+    if (request === undefined || request.options.permits > 0 || this.#hasAmbiguousNames) return;
+    const name = request.keys.map((key) => key.lock).join();
+    const stored = grant.keys.join();
+    this.#hasAmbiguousNames = (this.#storedKeysByName.get(name) ?? stored) !== stored;
+    this.#storedKeysByName.set(name, stored);
+    this.#runtime.needsRestart ||= this.#hasAmbiguousNames;
+  }
+
+  #schedule<Request extends ExploredRequest, Lock>(
+    actor: Actor,
+    client: ExploredClient<Request, Lock>,
+    request: Request,
+  ): Promise<Lock> {
+    const runtime = this.#runtime;
+    const { waitMs, shared, signal } = request.options;
+    const calledAtMs = client.context.settings.world.monotonicMs();
+    const waiter = { actor, request, givesUpAtMs: runtime.clock.elapsedMs + Math.ceil(waitMs) };
+    // A reentrant call finds its lock through the async context.
+    const acquire = AsyncResource.bind(() => client.acquireValidated({ ...request, calledAtMs }));
+    this.#waiters.add(waiter);
+    return new Promise((resolve) =>
+      actor.addPending({
+        kind: 'command',
+        queueOwner: waiter,
+        name: 'acquire',
+        stack: runtime.captureStack(),
+        lockRole: waitMs > 0 && signal === undefined ? 'acquire' : 'try',
+        isReady: () => client.context.cancellations.isClosed || !this.#mustWait(waiter),
+        describe: () => `acquire ${shared ? 'shared ' : ''}${request.resources.join(', ')}`,
+        run: (step) => {
+          this.#waiters.delete(waiter);
+          resolve(this.#runAcquisition(step, acquire));
+        },
+      }),
+    );
+  }
+
+  #mustWait({ actor, request, givesUpAtMs }: Waiter): boolean {
+    const { locks, clock } = this.#runtime;
+    if (this.#hasAmbiguousNames || clock.elapsedMs >= givesUpAtMs || request.options.signal?.aborted)
+      return false;
+    // The client decides whether a call re-enters a lock, even one that its caller doesn't know to be lost.
+    const own = locks.held.filter((each) => each.actor === actor);
+    if (request.options.reentrant && own.some(({ lock }) => lock.resources.includes(request.resources[0]!)))
+      return false;
+    const isIntact = (grant: Grant) =>
+      grant.keys.length > 0 && this.#listStoredKeys(grant).length === grant.keys.length;
+    return excludes(
+      locks.grants.filter((each) => each.actor !== actor && isIntact(each)),
+      request,
+    );
+  }
+
+  async #runAcquisition<Lock>(step: Step, acquire: () => Promise<Lock>): Promise<Lock> {
+    const { locks } = this.#runtime;
+    const protocol = {
+      step: Object.assign(new Step(step.actor), { footprint: step.footprint }),
+      hasReturned: false,
+    };
+    locks.protocol = protocol;
+    // A grant disables the acquisitions of other callers, whichever keys they would touch.
+    step.footprint.conflictsWithAll = true;
+    for (const { actor, lock } of locks.held) if (actor.hasCrashed) lock.leaveLocalQueue();
+    try {
+      const lock = await acquire();
+      step.describeReply = () => 'granted';
+      return lock;
+    } catch (error) {
+      step.describeReply = () => 'refused';
+      throw error;
+    } finally {
+      protocol.hasReturned = true;
+    }
+  }
+}
