@@ -6,10 +6,10 @@ import { readFileSync } from 'node:fs';
 import { bytes } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import type { Core } from '../../embedded/core/core.ts';
+import { pathOf } from '../../embedded/network/setting-path.ts';
 import { pathExists } from '../../embedded/persistence/disk/path-exists.ts';
 import { isSingleNodeConfig, startSingleNodeCluster } from '../../embedded/topology/single-node-cluster.ts';
 import { replaceFile } from './replace-file.ts';
-import { pathOf } from './server-files.ts';
 
 /** Starts the node. A cluster configuration file that lists other nodes is neither used nor overwritten. */
 export function startClusterNode(core: Core, name: string): void {

@@ -103,7 +103,7 @@ async function openTlsPort(
   place: { port: number; host: readonly string[] },
 ): Promise<Server> {
   const { core } = engine;
-  const { tlsOptionsOf } = await import('./tls.ts');
+  const { tlsOptionsOf } = await import('../../embedded/network/tls-options.ts');
   const server = await openListener(engine, { ...place, tls: tlsOptionsOf(core) });
   const applyCertificates = (): void => server.setSecureContext(tlsOptionsOf(core));
   core.files = { ...core.files, applyCertificates };

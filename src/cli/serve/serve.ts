@@ -1,4 +1,5 @@
 /** `tidelock serve`: runs a server until a signal stops it, and logs in redis-server's format. */
+
 import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { bytes, toText } from '../../base/bytes.ts';
 import { VERSION } from '../../base/package-version.ts';
@@ -9,12 +10,13 @@ import type { Config } from '../../embedded/core/parameter/config.ts';
 import type { LogLine } from '../../embedded/core/parameter/log.ts';
 import type { ServerAddress } from '../../embedded/core/port/replication.ts';
 import type { Server } from '../../embedded/network/server.ts';
+import { pathOf } from '../../embedded/network/setting-path.ts';
 import { formatLogLine } from '../terminal/log-line.ts';
 import { type Directive, expandIncludes, readConfigurationFile } from './config-file.ts';
 import { type HttpListenOptions, listen, listenHttp } from './listen.ts';
 import { ENGINE_CREATION_SETTINGS, openEngine } from './open-engine.ts';
 import { capMaxClients } from './open-file-limit.ts';
-import { createServerFiles, defineUsers, measureDataBytes, pathOf } from './server-files.ts';
+import { createServerFiles, defineUsers, measureDataBytes } from './server-files.ts';
 import {
   applySettings,
   checkSettings,

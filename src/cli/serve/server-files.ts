@@ -1,6 +1,6 @@
 /** Reads and writes a server's configuration file, and its ACL file if `aclfile` is set. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { isAbsolute, join, resolve } from 'node:path';
+import { readFileSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import { applyRules, formatUsers, parseUsers } from '../../embedded/core/acl/acl-file.ts';
@@ -19,15 +19,6 @@ export interface FilePaths {
   /** `-` means standard input, which CONFIG REWRITE can't write to. */
   readonly configFile: string | undefined;
   readonly aclFile: string;
-}
-
-/**
- * Resolves a relative path against the data directory, because that is redis-server's working directory. A file that
- * exists in our own working directory takes precedence.
- */
-export function pathOf(name: string, config: { readonly dir: string }): string {
-  const dir = toText(bytes(config.dir));
-  return name === '' || dir === '' || isAbsolute(name) || existsSync(name) ? name : join(dir, name);
 }
 
 /**

@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SecureVersion, TlsOptions } from 'node:tls';
 import { describeSystemError } from '../../base/system-error.ts';
-import type { Core } from '../../embedded/core/core.ts';
-import { findParameter, formatParameter, type Parameter } from '../../embedded/core/parameter/parameter.ts';
-import { pathOf } from './server-files.ts';
+import type { Core } from '../core/core.ts';
+import { findParameter, formatParameter, type Parameter } from '../core/parameter/parameter.ts';
+import { pathOf } from './setting-path.ts';
 
 /**
  * Builds the options for Node's TLS server from the `tls-*` settings, and reads the files that they name.
