@@ -1,6 +1,8 @@
 /** The `cluster` subcommand and its options. */
+
 import { type Command, InvalidArgumentError } from 'commander';
 import { createCompatOption } from '../terminal/compat-option.ts';
+import { createDebugCommandOption, createProtectedModeOption } from '../terminal/exposure.ts';
 import { type ClusterCommandOptions, serveCluster } from './serve-cluster.ts';
 
 const DEFAULT_PORT = 7000;
@@ -28,6 +30,8 @@ export function addClusterCommand(program: Command): void {
       parseInteger,
       100,
     )
+    .addOption(createProtectedModeOption())
+    .addOption(createDebugCommandOption())
     .addOption(createCompatOption())
     .helpOption('--help', 'show this help')
     .addHelpText(

@@ -3,8 +3,9 @@
 import { describeSystemError } from '../../base/system-error.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import { Cluster } from '../../embedded/topology/cluster.ts';
+import { type ExposureOptions, exposureWarnings, toExposureConfig } from '../terminal/exposure.ts';
 
-export interface ClusterCommandOptions {
+export interface ClusterCommandOptions extends ExposureOptions {
   readonly masters: number;
   readonly replicas: number;
   readonly port: number;
@@ -17,7 +18,7 @@ export interface ClusterCommandOptions {
 export async function serveCluster(options: ClusterCommandOptions): Promise<void> {
   const { masters, replicas, port, host, requirepass, nodeTimeout, compat } = options;
   const cluster = await Cluster.start({
-    ...{ masters, replicas, port, host, nodeTimeoutMs: nodeTimeout },
+    ...{ masters, replicas, port, host, nodeTimeoutMs: nodeTimeout, config: toExposureConfig(options) },
     ...(requirepass !== undefined && { password: requirepass }),
     ...(compat !== undefined && { compat }),
   }).catch((error: unknown) => {
@@ -28,6 +29,9 @@ export async function serveCluster(options: ClusterCommandOptions): Promise<void
         )
       : error;
   });
+  const isDebugChosen = options.enableDebugCommand !== undefined;
+  for (const warning of exposureWarnings(cluster.nodes[0]!.engine.core, [host], { isDebugChosen }))
+    console.log(warning);
   for (const node of cluster.nodes) console.log(`${node.host}:${node.port} ${node.role} ${node.id}`);
   console.log(`Ready: ${cluster.nodes.length} nodes`);
   const stop = (): void => void cluster.close();

@@ -2,13 +2,22 @@
  * The `sentinel` subcommand: runs a master, its replicas and their sentinels in this process, until a signal stops
  * them.
  */
+
 import { type Command, InvalidArgumentError } from 'commander';
 import { describeSystemError } from '../../base/system-error.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
+import { isLoopback } from '../../embedded/network/protected-mode.ts';
 import { ReplicaSet } from '../../embedded/topology/replica-set.ts';
 import { createCompatOption } from '../terminal/compat-option.ts';
+import {
+  createDebugCommandOption,
+  createProtectedModeOption,
+  type ExposureOptions,
+  exposureWarnings,
+  toExposureConfig,
+} from '../terminal/exposure.ts';
 
-interface SentinelOptions {
+interface SentinelOptions extends ExposureOptions {
   readonly name: string;
   readonly replicas: number;
   readonly sentinels: number;
@@ -43,6 +52,8 @@ export function addSentinelCommand(program: Command): void {
     )
     .option('-h, --host <address>', 'address to listen on', '127.0.0.1')
     .option('-a, --requirepass <password>', 'password of the master and replicas (default: none)')
+    .addOption(createProtectedModeOption())
+    .addOption(createDebugCommandOption())
     .addOption(createCompatOption())
     .helpOption('--help', 'show this help')
     .addHelpText(
@@ -58,18 +69,29 @@ Examples:
     .action(runSentinel);
 }
 
-async function runSentinel({ port, serverPort, requirepass, ...options }: SentinelOptions): Promise<void> {
+async function runSentinel(given: SentinelOptions): Promise<void> {
+  const { port, serverPort, requirepass, protectedMode, enableDebugCommand, ...options } = given;
+  const config = toExposureConfig({ protectedMode, enableDebugCommand });
   const { host, name } = options;
   const password = requirepass === undefined ? {} : { password: requirepass };
   const places = { port: serverPort, sentinelPort: port };
-  const group = await ReplicaSet.start({ ...options, ...places, ...password }).catch((error: unknown) => {
-    const isOfSystem = error instanceof Error && 'syscall' in error;
-    throw isOfSystem
-      ? new Error(
-          `cannot listen on consecutive ports from ${host}:${serverPort} and ${host}:${port}: ${describeSystemError(error)}`,
-        )
-      : error;
-  });
+  const group = await ReplicaSet.start({ ...options, ...places, ...password, config }).catch(
+    (error: unknown) => {
+      const isOfSystem = error instanceof Error && 'syscall' in error;
+      throw isOfSystem
+        ? new Error(
+            `cannot listen on consecutive ports from ${host}:${serverPort} and ${host}:${port}: ${describeSystemError(error)}`,
+          )
+        : error;
+    },
+  );
+  const isDebugChosen = enableDebugCommand !== undefined;
+  for (const warning of exposureWarnings(group.master.engine.core, [host], { isDebugChosen }))
+    console.log(warning);
+  if (!isLoopback(host))
+    console.log(
+      `Warning: the sentinels have no password, so anyone who can reach ${host} can reconfigure them or cause a failover`,
+    );
   for (const node of group.nodes)
     console.log(`${node === group.master ? 'master  ' : 'replica '} ${node.host}:${node.port}`);
   for (const sentinel of group.sentinels) console.log(`sentinel ${sentinel.host}:${sentinel.port}`);

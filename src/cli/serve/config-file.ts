@@ -1,10 +1,10 @@
 /** Reads a redis.conf file and the files that it includes, in the same way as redis-server. */
-import { existsSync, readdirSync } from 'node:fs';
-import { basename, dirname, isAbsolute, join } from 'node:path';
-import { type ByteString, fromText, toLower, toText } from '../../base/bytes.ts';
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { type ByteString, toLower, toText } from '../../base/bytes.ts';
 import { splitArguments } from '../../base/split-arguments.ts';
-import { compileGlob } from '../../base/structs/glob.ts';
 import { readText } from '../../script-tools/project/file/read-text.ts';
+import { hasWildcard, matchFiles } from './include-pattern.ts';
 
 /** One line of the file: a setting, or a directive such as `include` or `user`. */
 export interface Directive {
@@ -23,8 +23,32 @@ const MAX_INCLUDE_DEPTH = 16;
 /** The `location` of settings that come from the command line. */
 export const COMMAND_LINE_LOCATION = 'command line';
 
-/** @throws Error with the file and line, if the file can't be read or parsed */
-export async function readConfigurationFile(path: string, depth = 0): Promise<readonly Directive[]> {
+export interface Configuration {
+  /** All lines in order, with each `include` replaced by the lines of its files. */
+  readonly directives: Directive[];
+  readonly warnings: string[];
+}
+
+interface ReadState extends Configuration {
+  /** redis-server's working directory, which each `dir` line changes for the includes after it. */
+  directory: string;
+}
+
+/**
+ * Reads the configuration file, if there is one, followed by the command line's directives.
+ * @throws Error with the file and line, if a file can't be read or parsed
+ */
+export async function readConfiguration(
+  path: string | undefined,
+  options: readonly Directive[],
+): Promise<Configuration> {
+  const state: ReadState = { directives: [], warnings: [], directory: '.' };
+  if (path !== undefined) await addFile(state, path, 0);
+  for (const line of options) await addLine(state, line, { path: '', depth: 0 });
+  return state;
+}
+
+async function addFile(state: ReadState, path: string, depth: number): Promise<void> {
   if (depth > MAX_INCLUDE_DEPTH)
     throw new Error(
       `${path}: includes are nested more than ${MAX_INCLUDE_DEPTH} deep: check for a file that includes itself`,
@@ -32,30 +56,28 @@ export async function readConfigurationFile(path: string, depth = 0): Promise<re
   const text = await readText(path, 'the configuration file');
   const lines = text.split(lineEndOf(text) === '\r' ? '\r' : '\n');
   const found = lines.flatMap((line, index) => parseDirective(line, `${path}:${index + 1}`) ?? []);
-  return expandIncludes(found, path, depth);
+  for (const line of found) await addLine(state, line, { path, depth });
 }
 
-/**
- * Replaces each `include` line with the lines of the files that it names.
- * @throws Error if an included file can't be read or parsed
- */
-export async function expandIncludes(
-  lines: readonly Directive[],
-  path: string,
-  depth = 0,
-): Promise<readonly Directive[]> {
-  const found: Directive[] = [];
-  for (const line of lines) {
-    const { name, args, location } = line;
-    if (name === 'include' && args.length === 0)
-      throw new Error(`${location}: include requires the path of a file`);
-    if (name !== 'include') found.push(line);
-    else
-      for (const pattern of args)
-        for (const file of resolveIncludePattern(toText(pattern), path))
-          found.push(...(await readConfigurationFile(file, depth + 1)));
+async function addLine(
+  state: ReadState,
+  line: Directive,
+  from: { readonly path: string; readonly depth: number },
+): Promise<void> {
+  const { name, args, location, comment } = line;
+  if (comment !== undefined)
+    state.warnings.push(
+      `${location}: redis-server would reject this comment after a value. Move it to its own line`,
+    );
+  if (name === 'dir') state.directory = resolve(state.directory, ...args.map((arg) => toText(arg)));
+  if (name !== 'include') {
+    state.directives.push(line);
+    return;
   }
-  return found;
+  if (args.length === 0) throw new Error(`${location}: include requires the path of a file`);
+  for (const pattern of args)
+    for (const file of findIncludedFiles(toText(pattern), location, from.path, state))
+      await addFile(state, file, from.depth + 1);
 }
 
 /**
@@ -93,22 +115,28 @@ function countArgsBeforeComment(name: string, args: readonly ByteString[]): numb
 }
 
 /**
- * Resolves an `include` pattern: first in the working directory, as redis-server does, and then next to the including
- * file.
+ * Finds the files of an `include` line where redis-server does. Failing that, it tries the working directory and then the
+ * including file's directory, with a warning.
  */
-function resolveIncludePattern(pattern: string, from: string): readonly string[] {
-  const directory = dirname(pattern);
-  const name = basename(pattern);
-  const isPattern = /[*?[]/.test(name);
-  for (const base of ['', dirname(from)]) {
-    const home = isAbsolute(pattern) ? directory : join(base, directory);
-    if (!isPattern && existsSync(join(home, name))) return [join(home, name)];
-    if (!isPattern || !existsSync(home)) continue;
-    const matches = compileGlob(fromText(name));
-    return readdirSync(home)
-      .filter((each) => matches(fromText(each)))
-      .sort()
-      .map((each) => join(home, each));
+function findIncludedFiles(
+  pattern: string,
+  location: string,
+  from: string,
+  state: ReadState,
+): readonly string[] {
+  const isPattern = hasWildcard(pattern);
+  const directories = [state.directory, '.'];
+  if (!isPattern || !existsSync(dirname(pattern))) directories.push(dirname(from));
+  for (const directory of directories) {
+    const files = matchFiles(pattern, directory);
+    if (files.length === 0) continue;
+    if (directory !== state.directory)
+      state.warnings.push(
+        `${location}: include ${pattern} was found in ${resolve(directory)}, but redis-server would only look in ${resolve(state.directory)}. Use an absolute path`,
+      );
+    return files;
   }
-  return isPattern ? [] : [pattern];
+  if (!isPattern || existsSync(pattern)) return [pattern];
+  state.warnings.push(`${location}: include ${pattern} matches no files, so it adds no settings`);
+  return [];
 }

@@ -42,6 +42,8 @@ export function rewriteConfiguration(before: ByteString, core: Core, hasAclFile:
     left.set(name, linesFor(parameter, value));
     if (value !== formatParameter(defaults, parameter)) isNew.add(name);
   }
+  // With its number in the file, that port would be open to other machines after a restart.
+  if (core.config.port === core.files?.loopbackOnlyPort) left.set('port', ['port 0']);
   left.set('user', hasAclFile ? [] : formatUsers(core.users).trimEnd().split('\n'));
   isNew.add('user');
 

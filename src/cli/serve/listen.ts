@@ -7,6 +7,7 @@ import {
   TLS_UPDATE_FAILED,
 } from '../../embedded/core/port/port-rebinders.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
+import { isLoopback } from '../../embedded/network/protected-mode.ts';
 import type { ListenOptions, Server } from '../../embedded/network/server.ts';
 import { type Setting, settingText } from './setting.ts';
 
@@ -15,7 +16,8 @@ const DEFAULT_HOST = '127.0.0.1';
 
 /**
  * Opens the configured listeners. `--unixsocket` on the command line replaces the TCP port, unless a port is also set.
- * `--port 0` picks a free port, whereas `port 0` in a file disables TCP.
+ * `--port 0` picks a free port, whereas `port 0` in a file disables TCP. Beside a TLS port or a socket, the user may
+ * have meant the latter, as in redis-server, so the free port is only open to this machine.
  * @throws Error that names the address and the reason, if it can't listen
  */
 export async function listen(engine: Engine, settings: readonly Setting[]): Promise<readonly Server[]> {
@@ -29,15 +31,30 @@ export async function listen(engine: Engine, settings: readonly Setting[]): Prom
   const isTcp = isOption('port') || port !== 0;
   const tlsPort = Number(text('tls-port') || 0);
   const secured = tlsPort === 0 ? [] : [await openTlsPort(engine, { port: tlsPort, host })];
+  const isLoopbackOnly = isTcp && port === 0 && (tlsPort !== 0 || path !== '');
+  const tcp = isTcp && { port, host: isLoopbackOnly ? toLoopback(host) : host };
   const plain =
-    isTcp || path !== ''
-      ? [await openListener(engine, { ...(isTcp && { port, host }), ...(path !== '' && { path }) })]
-      : [];
+    isTcp || path !== '' ? [await openListener(engine, { ...tcp, ...(path !== '' && { path }) })] : [];
   const servers = [...plain, ...secured];
   if (servers.length === 0)
     throw new Error('nowhere to listen, because port is 0: set port, tls-port or unixsocket');
+  if (isLoopbackOnly) pinPortToLoopback(engine, host);
   openPortsOnConfigSet(engine);
   return servers;
+}
+
+/** Keeps the current plain port on loopback, whatever `bind` says now or later. */
+function pinPortToLoopback({ core }: Engine, bind: readonly string[]): void {
+  const loopbackOnlyPort = core.config.port;
+  const rebind = core.listening.port;
+  core.config.bind = bind.join(' ');
+  core.files = { ...core.files, loopbackOnlyPort };
+  core.listening.port = async (port, hosts) =>
+    rebind?.(port, port === loopbackOnlyPort ? toLoopback(hosts) : hosts);
+}
+
+function toLoopback(hosts: readonly string[]): readonly string[] {
+  return hosts.every(isLoopback) ? hosts : [DEFAULT_HOST];
 }
 
 /** `--http-port` and `--http-token`. */
@@ -103,9 +120,9 @@ async function openTlsPort(
   place: { port: number; host: readonly string[] },
 ): Promise<Server> {
   const { core } = engine;
-  const { tlsOptionsOf } = await import('../../embedded/network/tls-options.ts');
-  const server = await openListener(engine, { ...place, tls: tlsOptionsOf(core) });
-  const applyCertificates = (): void => server.setSecureContext(tlsOptionsOf(core));
+  const { readServerTlsOptions } = await import('../../embedded/network/tls-options.ts');
+  const server = await openListener(engine, { ...place, tls: readServerTlsOptions(core.config) });
+  const applyCertificates = (): void => server.setSecureContext(readServerTlsOptions(core.config));
   core.files = { ...core.files, applyCertificates };
   return server;
 }

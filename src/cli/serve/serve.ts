@@ -6,16 +6,16 @@ import { VERSION } from '../../base/package-version.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import type { Core } from '../../embedded/core/core.ts';
-import type { Config } from '../../embedded/core/parameter/config.ts';
 import type { LogLine } from '../../embedded/core/parameter/log.ts';
 import type { ServerAddress } from '../../embedded/core/port/replication.ts';
 import type { Server } from '../../embedded/network/server.ts';
 import { pathOf } from '../../embedded/network/setting-path.ts';
 import { formatLogLine } from '../terminal/log-line.ts';
-import { type Directive, expandIncludes, readConfigurationFile } from './config-file.ts';
+import { type Directive, readConfiguration } from './config-file.ts';
 import { type HttpListenOptions, listen, listenHttp } from './listen.ts';
 import { ENGINE_CREATION_SETTINGS, openEngine } from './open-engine.ts';
 import { capMaxClients } from './open-file-limit.ts';
+import { securityWarnings } from './security-warnings.ts';
 import { createServerFiles, defineUsers, measureDataBytes } from './server-files.ts';
 import {
   applySettings,
@@ -59,8 +59,8 @@ const STARTUP_SETTINGS: ReadonlySet<string> = new Set([
 export async function serve(request: ServeRequest): Promise<void> {
   limitYoungGeneration();
   const { configFile } = request;
-  const inFile = configFile === undefined ? [] : await readConfigurationFile(configFile);
-  const lines = groupDirectives([...inFile, ...(await expandIncludes(request.directives, ''))]);
+  const { directives, warnings } = await readConfiguration(configFile, request.directives);
+  const lines = groupDirectives(directives);
   const settings = settingsOf(lines.settings);
   checkSettings(settings);
   const text = (name: string): string => settingText(settings, name) ?? '';
@@ -100,17 +100,12 @@ export async function serve(request: ServeRequest): Promise<void> {
     'notice',
     `tidelock ${VERSION}, ${dir === '' ? 'in memory' : `data in ${dir}`}, compatible with ${emulatedServerName(engine.core)}`,
   );
-  for (const { comment, location } of inFile)
-    if (comment !== undefined)
-      log.write(
-        'warning',
-        `${location}: redis-server would reject this comment after a value. Move it to its own line`,
-      );
+  for (const warning of warnings) log.write('warning', warning);
   logWarnings(engine.core, settings);
   if (http !== undefined) log.write('notice', `Serving Upstash's REST protocol at ${http.url}`);
+  shutDownOnSignal(engine);
   logListeners(engine.core, servers);
   if (text('pidfile') !== '') writePidFile(engine.core, pathOf(text('pidfile'), config));
-  shutDownOnSignal(engine);
   warmUp();
 }
 
@@ -190,10 +185,7 @@ function createLogWriter(logfile: string): (line: LogLine) => void {
   };
 }
 
-/**
- * Logs the settings that tidelock ignores or only partly supports, and warns if the server is exposed without a
- * password.
- */
+/** Logs the settings that tidelock ignores or only partly supports, and the security warnings. */
 function logWarnings(core: Core, settings: readonly Setting[]): void {
   const { config, log } = core;
   const text = (name: string): string => settingText(settings, name) ?? '';
@@ -213,8 +205,7 @@ function logWarnings(core: Core, settings: readonly Setting[]): void {
     );
   else if (/^upstart$/i.test(text('supervised')))
     log.write('notice', 'supervised: tidelock does not notify upstart when it is ready');
-  const exposure = config.port === 0 ? undefined : exposureWarning(config, config.bind.split(' '));
-  if (exposure !== undefined) log.write('warning', exposure);
+  for (const warning of securityWarnings(core, settings)) log.write('warning', warning);
 }
 
 function logListeners({ log }: Core, servers: readonly Server[]): void {
@@ -247,13 +238,4 @@ function parseReplicaOf(replicaof: string): ServerAddress | undefined {
       `--replicaof '${replicaof}': expected the master's host and port, such as '127.0.0.1 6379'`,
     );
   return { host, port: Number(port) };
-}
-
-/** Returns a warning if other machines can reach the server and it has no password. */
-export function exposureWarning(config: Config, hosts: readonly string[]): string | undefined {
-  const open = hosts.filter((host) => !/^-?(127\.|::1$|localhost$)/.test(host));
-  if (open.length === 0 || config.requirepass !== '') return undefined;
-  return config['protected-mode']
-    ? 'Protected mode: no password is set, so connections from other machines are refused. To accept them, use --requirepass or --protected-mode no'
-    : `Warning: no password is set, so anyone who can reach ${open.join(' ')} can read and change the data`;
 }

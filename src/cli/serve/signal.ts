@@ -2,9 +2,12 @@
  * Shuts the server down on a signal, by running SHUTDOWN with the options in `shutdown-on-sigint` or
  * `shutdown-on-sigterm`.
  */
+import { bytes, toText } from '../../base/bytes.ts';
+import { ErrorReply } from '../../base/reply.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import { findParameter, formatParameter } from '../../embedded/core/parameter/parameter.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
+import { createSynchronousSession } from '../../embedded/engine/synchronous-session.ts';
 
 /** SIGHUP is sent when the terminal closes. SIGBREAK is Ctrl+Break on Windows, which has no SIGTERM. */
 const SHUTDOWN_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const;
@@ -31,7 +34,7 @@ export function shutDownOnSignal(engine: Engine): void {
     if (busyScripts.script?.hasWritten() === false) busyScripts.script.stop('The server is shutting down');
     const end = (isReady: boolean): void => {
       isWaiting = false;
-      if (isReady) shutDown(engine, signal);
+      if (isReady) shutDown(core, signal);
     };
     busyScripts.runWhenIdle(() => {
       const isNow = shutdownOptionsFor(core, signal).includes('now');
@@ -46,14 +49,17 @@ export function shutDownOnSignal(engine: Engine): void {
   for (const signal of SHUTDOWN_SIGNALS) process.on(signal, stop);
 }
 
-function shutDown(engine: Engine, signal: Signal): void {
-  const { log } = engine.core;
-  try {
-    engine.call('SHUTDOWN', ...shutdownOptionsFor(engine.core, signal));
-  } catch (error) {
-    log.write('warning', 'Errors trying to shut down the server. Check the logs for more information.');
-    log.write('warning', `The server is still running: ${(error as Error).message}`);
-  }
+function shutDown(core: Core, signal: Signal): void {
+  const { log, executor, commands } = core;
+  const argv = ['SHUTDOWN', ...shutdownOptionsFor(core, signal)].map(bytes);
+  const reply = executor.execute(
+    createSynchronousSession(core),
+    commands.findIgnoringRenames('shutdown'),
+    argv,
+  );
+  if (!(reply instanceof ErrorReply)) return;
+  log.write('warning', 'Errors trying to shut down the server. Check the logs for more information.');
+  log.write('warning', `The server is still running: ${toText(reply.text)}`);
 }
 
 /** Returns the SHUTDOWN options for a signal. An in-memory server gets none, because it has nothing to save. */

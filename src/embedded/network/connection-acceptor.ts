@@ -1,5 +1,7 @@
 /** Accepts or rejects each client socket, and creates a Connection for it. */
+
 import type { Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import { readSocketInfo } from '../core/client/socket-info.ts';
 import type { Command } from '../core/command/command.ts';
 import type { CommandsByName } from '../core/command/command-table.ts';
@@ -53,6 +55,10 @@ export class ConnectionAcceptor {
       );
       return;
     }
+    if (hasUntrustedOptionalCertificate(this.#core, accepted)) {
+      accepted.destroy();
+      return;
+    }
     const refusal = this.#checkAdmission(accepted, path);
     if (refusal !== undefined) {
       this.#core.stats.rejectedConnections++;
@@ -81,10 +87,11 @@ export class ConnectionAcceptor {
     for (const connection of this.#connections) connection.breakSilence?.();
   }
 
-  #checkAdmission({ remoteAddress }: Socket, path: string | undefined): string | undefined {
-    const { config, clients } = this.#core;
-    if (clients.isFull) return TOO_MANY_CLIENTS;
-    return path === undefined && isDeniedByProtectedMode(config, remoteAddress)
+  #checkAdmission(socket: Socket, path: string | undefined): string | undefined {
+    if (this.#core.clients.isFull) return TOO_MANY_CLIENTS;
+    // A socket that has been reset no longer knows its peer, but may still deliver commands.
+    const address = socket.remoteAddress ?? socket.localAddress;
+    return path === undefined && isDeniedByProtectedMode(this.#core, address)
       ? PROTECTED_MODE_MESSAGE
       : undefined;
   }
@@ -121,6 +128,12 @@ export class ConnectionAcceptor {
     });
     socket.resume();
   }
+}
+
+/** With `tls-auth-clients optional`, a certificate may be missing but not invalid. Node's TLS server has no such mode. */
+function hasUntrustedOptionalCertificate({ config }: Core, socket: Socket | TLSSocket): boolean {
+  if (!('encrypted' in socket) || Reflect.get(config, 'tls-auth-clients') !== 'optional') return false;
+  return !socket.authorized && socket.getPeerCertificate()?.raw !== undefined;
 }
 
 /**

@@ -1,21 +1,21 @@
-/** Protected mode: without a password, only clients on the same machine are accepted. */
-import type { Config } from '../core/parameter/config.ts';
+/** Protected mode: while the default user has no password, only clients on the same machine are accepted. */
+import type { Core } from '../core/core.ts';
 
 /** The message of redis-server 7.0, sent before the connection is closed. */
 export const PROTECTED_MODE_MESSAGE =
   "-DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user. In this mode connections are only accepted from the loopback interface. If you want to connect from external computers to Redis you may adopt one of the following solutions: 1) Just disable protected mode sending the command 'CONFIG SET protected-mode no' from the loopback interface by connecting to Redis from the same host the server is running, however MAKE SURE Redis is not publicly accessible from internet if you do so. Use CONFIG REWRITE to make this change permanent. 2) Alternatively you can just disable the protected mode by editing the Redis configuration file, and setting the protected mode option to 'no', and then restarting the server. 3) If you started the server manually just for testing, restart it with the '--protected-mode no' option. 4) Setup a an authentication password for the default user. NOTE: You only need to do one of the above things in order for the server to start accepting connections from the outside.\r\n";
 
 /** Whether a client is refused; `remoteAddress` is undefined over a unix socket. */
-export function isDeniedByProtectedMode(config: Config, remoteAddress: string | undefined): boolean {
+export function isDeniedByProtectedMode({ config, users }: Core, remoteAddress: string | undefined): boolean {
   return (
     config['protected-mode'] &&
-    config.requirepass === '' &&
+    users.default.hasNoPassword &&
     remoteAddress !== undefined &&
     !isLoopback(remoteAddress)
   );
 }
 
-/** Matches 127.0.0.0/8 and ::1, including IPv4-mapped IPv6 addresses. */
-function isLoopback(address: string): boolean {
-  return address === '::1' || /^(::ffff:)?127\.\d+\.\d+\.\d+$/i.test(address);
+/** Whether an address or a host name always means this machine. It may have the `-` that `bind` allows. */
+export function isLoopback(host: string): boolean {
+  return /^-?(localhost|(::ffff:)?127(\.\d{1,3}){3}|::1|\[::1\])$/i.test(host);
 }

@@ -1,62 +1,99 @@
-/** Converts the `tls-*` settings of redis.conf to options for Node's TLS server. */
-import { readdirSync, readFileSync } from 'node:fs';
+/** Converts the `tls-*` settings of redis.conf to Node's options, for the TLS port and for a replica's link. */
+import { constants } from 'node:crypto';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SecureVersion, TlsOptions } from 'node:tls';
+import type { ConnectionOptions, SecureContextOptions, TlsOptions } from 'node:tls';
+import { bytes, toText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
-import type { Core } from '../core/core.ts';
+import type { Config } from '../core/parameter/config.ts';
 import { findParameter, formatParameter, type Parameter } from '../core/parameter/parameter.ts';
 import { pathOf } from './setting-path.ts';
 
-/**
- * Builds the options for Node's TLS server from the `tls-*` settings, and reads the files that they name.
- * @throws Error that says which file is missing or cannot be read
- */
-export function tlsOptionsOf({ config }: Core): TlsOptions {
-  const text = (name: string): string => formatParameter(config, findParameter(`tls-${name}`) as Parameter);
-  const path = (name: string): string => pathOf(text(name), config);
-  const file = (name: string): Buffer | undefined =>
-    text(name) === '' ? undefined : readTlsFile(name, path(name));
-  const [cert, key] = [file('cert-file'), file('key-file')];
-  if (cert === undefined || key === undefined)
+/** The protocol versions, oldest first, each with OpenSSL's flag that disables it. */
+const TLS_VERSIONS = [
+  { name: 'TLSv1', flag: 'SSL_OP_NO_TLSv1' },
+  { name: 'TLSv1.1', flag: 'SSL_OP_NO_TLSv1_1' },
+  { name: 'TLSv1.2', flag: 'SSL_OP_NO_TLSv1_2' },
+  { name: 'TLSv1.3', flag: 'SSL_OP_NO_TLSv1_3' },
+] as const;
+
+/** @throws Error that says which file is missing or cannot be read */
+export function readServerTlsOptions(config: Config): TlsOptions {
+  const context = readContextOptions(config, '');
+  if (context.cert === undefined || context.key === undefined)
     throw new Error('--tls-port requires --tls-cert-file and --tls-key-file');
-  const authorities = [file('ca-cert-file') ?? [], ...readFilesIn(path('ca-cert-dir'))].flat();
-  const clients = text('auth-clients');
-  if (clients !== 'no' && authorities.length === 0)
+  const clients = getTlsSetting(config, 'auth-clients');
+  if (clients !== 'no' && context.ca === undefined)
     throw new Error(
       '--tls-port requires client certificates by default: pass their CA with --tls-ca-cert-file, or turn this off with --tls-auth-clients no',
     );
-  const dhparam = file('dh-params-file');
+  return {
+    ...context,
+    requestCert: clients !== 'no',
+    // For `optional`, the connection acceptor checks the certificate.
+    rejectUnauthorized: clients === 'yes',
+    dhparam: readFileSetting(config, 'dh-params-file'),
+    honorCipherOrder: getTlsSetting(config, 'prefer-server-ciphers') === 'yes',
+  };
+}
+
+/**
+ * Like redis-server, a replica verifies who signed the master's certificate, but not its host name.
+ * @throws Error that says which file cannot be read
+ */
+export function readReplicaTlsOptions(config: Config): ConnectionOptions {
+  return { ...readContextOptions(config, 'client-'), checkServerIdentity: () => undefined };
+}
+
+/** @param prefix selects the preferred certificate and key. The server's are used if those aren't set */
+function readContextOptions(config: Config, prefix: '' | 'client-'): SecureContextOptions {
+  const text = (name: string): string => getTlsSetting(config, name);
+  const choose = (name: string): string => (text(prefix + name) === '' ? name : prefix + name);
+  const keySetting = choose('key-file');
   const ciphers = [text('ciphersuites'), text('ciphers')].filter((each) => each !== '').join(':');
   return {
-    cert,
-    key,
-    ...(text('key-file-pass') !== '' && { passphrase: text('key-file-pass') }),
-    ...(authorities.length > 0 && { ca: authorities }),
-    requestCert: clients !== 'no',
-    rejectUnauthorized: clients === 'yes',
+    cert: readFileSetting(config, choose('cert-file')),
+    key: readFileSetting(config, keySetting),
+    passphrase: text(`${keySetting}-pass`) || undefined,
+    ca: readAuthorities(config),
     ...(ciphers !== '' && { ciphers }),
-    ...(dhparam !== undefined && { dhparam }),
-    honorCipherOrder: text('prefer-server-ciphers') === 'yes',
     ...parseTlsVersions(text('protocols')),
   };
 }
 
-/** Converts a list such as `TLSv1.2 TLSv1.3` to a minimum and a maximum version. */
-function parseTlsVersions(protocols: string): Pick<TlsOptions, 'minVersion' | 'maxVersion'> {
-  const versions = protocols
-    .split(/\s+/)
-    .filter((each) => each !== '')
-    .sort();
-  const unknown = versions.find((each) => !/^TLSv1(\.[123])?$/.test(each));
-  if (unknown !== undefined) throw new Error(`--tls-protocols ${protocols}: unknown protocol ${unknown}`);
-  if (versions.length === 0) return {};
-  return { minVersion: versions[0] as SecureVersion, maxVersion: versions.at(-1) as SecureVersion };
+/** Converts a list such as `TLSv1.2 TLSv1.3` to a range, and disables the versions in it that aren't listed. */
+function parseTlsVersions(protocols: string): SecureContextOptions {
+  const listed = (protocols.match(/\S+/g) ?? []).map((word) => {
+    const version = TLS_VERSIONS.find(({ name }) => name.toLowerCase() === word.toLowerCase());
+    if (version === undefined) throw new Error(`--tls-protocols ${protocols}: unknown protocol ${word}`);
+    return version.name;
+  });
+  if (listed.length === 0) return {};
+  listed.sort();
+  const disabled = TLS_VERSIONS.filter(({ name }) => !listed.includes(name));
+  const secureOptions = disabled.reduce((flags, { flag }) => flags | constants[flag], 0);
+  return { minVersion: listed[0], maxVersion: listed.at(-1), secureOptions };
 }
 
-function readFilesIn(directory: string): readonly Buffer[] {
-  return directory === ''
-    ? []
-    : readdirSync(directory).map((name) => readTlsFile('ca-cert-dir', join(directory, name)));
+/** Returns undefined only if no CA is set, because Node then trusts the public ones. */
+function readAuthorities(config: Config): Buffer[] | undefined {
+  const file = readFileSetting(config, 'ca-cert-file');
+  const directory = pathOf(getTlsSetting(config, 'ca-cert-dir'), config);
+  if (directory === '') return file && [file];
+  const inDirectory = readdirSync(directory)
+    .map((name) => join(directory, name))
+    .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile())
+    .map((path) => readTlsFile('ca-cert-dir', path));
+  return file === undefined ? inDirectory : [file, ...inDirectory];
+}
+
+function getTlsSetting(config: Config, name: string): string {
+  return toText(bytes(formatParameter(config, findParameter(`tls-${name}`) as Parameter)));
+}
+
+function readFileSetting(config: Config, name: string): Buffer | undefined {
+  const path = getTlsSetting(config, name);
+  return path === '' ? undefined : readTlsFile(name, pathOf(path, config));
 }
 
 function readTlsFile(name: string, path: string): Buffer {

@@ -11,6 +11,7 @@ import { Core } from '../core/core.ts';
 import { Config } from '../core/parameter/config.ts';
 import type { ServerAddress } from '../core/port/replication.ts';
 import type { PortListener, ServerHost } from '../engine/server-host.ts';
+import { deliverEvent } from '../sentinel/announced-host.ts';
 import { Monitor, type SharedMonitorState } from '../sentinel/monitor/monitor.ts';
 import type { MasterConfig } from '../sentinel/monitor/watched-server.ts';
 import { createSentinelCommandTable } from '../sentinel/subcommand/table.ts';
@@ -92,6 +93,9 @@ export class SentinelNode {
   #newCore(): Core {
     const core = new Core(this.#world, this.#commands, new Config());
     core.isSentinel = true;
+    // Redis Sentinel turns it off too, because clients on other machines have to ask it for the master.
+    core.config['protected-mode'] = false;
+    core.pubsub.deliverMessage = deliverEvent;
     return core;
   }
 }

@@ -2,17 +2,14 @@
  * Access control for the HTTP server. Requests need the token, if one is set, and requests from web pages are always
  * rejected.
  */
+
 import type { IncomingMessage } from 'node:http';
 import type { Core } from '../core/core.ts';
+import { isLoopback } from '../network/protected-mode.ts';
 import { RestError } from './limit.ts';
 import { splitTarget } from './request.ts';
 
-const LOOPBACK_PATTERN = /^(localhost|127(\.\d{1,3}){3}|::1|\[::1\])$/i;
-
-/** Whether a host name or address always means this machine. */
-export function isLoopback(host: string): boolean {
-  return LOOPBACK_PATTERN.test(host);
-}
+export { isLoopback };
 
 /** Returns a function that checks a request, and throws a RestError if access is denied. */
 export function createAccessCheck(core: Core, token: string | undefined): (request: IncomingMessage) => void {

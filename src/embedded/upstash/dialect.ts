@@ -2,9 +2,11 @@
  * Translates Upstash commands to Redis commands. It rejects commands that the REST API forbids or that tidelock doesn't
  * support, and implements Upstash's extensions.
  */
+
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { replaceLineBreaks } from '../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
+import type { CommandTable } from '../core/command/command-table.ts';
 import type { RestCommand } from './request.ts';
 
 type Argv = readonly ByteString[];
@@ -60,10 +62,24 @@ const TRANSLATORS = new Map<string, (argv: Argv) => Translation | undefined>([
   ],
 ]);
 
-/** Translates a command to its Redis form, or returns an error reply if it isn't allowed or supported. */
-export function translateCommand(command: RestCommand): Translation | ErrorReply {
+const INTERNAL_REQUEST = Symbol('internal request');
+
+/** Creates a request that the client didn't send, so `rename-command` doesn't apply to it. */
+export function createInternalRequest(name: string, ...args: Argv): Argv {
+  return Object.defineProperty([bytes(name), ...args], INTERNAL_REQUEST, { value: true });
+}
+
+export function isInternalRequest(argv: Argv): boolean {
+  return INTERNAL_REQUEST in argv;
+}
+
+/**
+ * Translates a command to its Redis form, or returns an error reply if it isn't allowed or supported.
+ * @param table the server's commands, if they may have been renamed
+ */
+export function translateCommand(command: RestCommand, table?: CommandTable): Translation | ErrorReply {
   if (command instanceof ErrorReply) return command;
-  const name = argumentAt(command, 0);
+  const name = table?.find(command[0] ?? '')?.name ?? argumentAt(command, 0);
   if (!isAllowedOverRest(name, command))
     return new ErrorReply(`ERR Command "${name.toUpperCase()}" is not allowed in REST`);
   const missing = UNSUPPORTED_COMMAND_PATTERN.exec(name);
@@ -91,7 +107,7 @@ function translateScan(argv: Argv): Translation {
   if (at < 0) return { argv };
   const finish = async (reply: Reply, send: SendCommands): Promise<Reply> => {
     const [cursor, keys] = reply as readonly [ByteString, Argv];
-    const types = await send(keys.map((key) => [bytes('TYPE'), key]));
+    const types = await send(keys.map((key) => createInternalRequest('TYPE', key)));
     return [cursor, keys.flatMap((key, i) => [key, types[i] ?? null])];
   };
   return { argv: argv.toSpliced(at, 1), finish };
@@ -111,7 +127,7 @@ function translateRange(argv: Argv): Translation {
 }
 
 function translateToFixedReply(reply: Reply): Translation {
-  return { argv: [bytes('PING')], finish: () => reply };
+  return { argv: createInternalRequest('PING'), finish: () => reply };
 }
 
 function argumentAt(argv: Argv, index: number): string {

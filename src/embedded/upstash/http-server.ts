@@ -1,12 +1,14 @@
 /** The HTTP server that speaks Upstash's REST protocol: `engine.listen({ http })` and `tidelock serve --http-port`. */
+
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Core } from '../core/core.ts';
 import { TcpListener } from '../network/listener.ts';
 import { type MovableListener, PortSwitch } from '../network/movable-listener.ts';
+import { isLoopback } from '../network/protected-mode.ts';
 import { DEFAULT_HOST, type ListenOptions, type Server, scheduleFilePreload } from '../network/server.ts';
 import { GrowingBuffer } from '../wire/growing-buffer.ts';
-import { createAccessCheck, isLoopback } from './access.ts';
+import { createAccessCheck } from './access.ts';
 import { MAX_BODY_BYTES, requestTooLargeError } from './limit.ts';
 import { checkMethod, parseRequest } from './request.ts';
 import { type RestResponse, responseHeaders, STREAM_HEADERS } from './response.ts';
@@ -23,7 +25,7 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
   const { port = 0, host = DEFAULT_HOST, http } = options;
   const token = typeof http === 'object' ? http.token : undefined;
   const hosts = [host].flat();
-  if (token === undefined && !hosts.every((each) => isLoopback(each.replace(/^-/, ''))))
+  if (token === undefined && !hosts.every(isLoopback))
     throw new TypeError(`the HTTP server needs a token to listen on ${hosts.join(' ')}`);
   if (token === undefined && !core.users.default.allowsPasswordlessLogin)
     throw new TypeError('the HTTP server needs a token, because the engine has a password');

@@ -29,7 +29,7 @@ export type RestCall =
     };
 
 const ALLOWED_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'POST', 'PUT']);
-const STREAMING_COMMAND_PATTERN = /^(p?subscribe|monitor)$/i;
+export const STREAMING_COMMAND_PATTERN = /^(p?subscribe|monitor)$/i;
 
 /** @throws RestError */
 export function checkMethod(method: string): void {

@@ -4,10 +4,10 @@ import { ErrorReply, type Reply } from '../../base/reply.ts';
 import { type Peer, Session, SILENT_PEER } from '../core/client/session.ts';
 import type { Core } from '../core/core.ts';
 import { reportInternalError } from '../core/run/internal-error.ts';
-import { type SendCommands, translateCommand } from './dialect.ts';
+import { isInternalRequest, type SendCommands, translateCommand } from './dialect.ts';
 import { RestError } from './limit.ts';
 import { minEncodedBytes } from './reply-body.ts';
-import type { ReplyFormat, RestCall, RestCommand } from './request.ts';
+import { type ReplyFormat, type RestCall, type RestCommand, STREAMING_COMMAND_PATTERN } from './request.ts';
 import { BatchResponse, encodeServerSentEvent, errorResponse, type RestResponse } from './response.ts';
 import { runCall } from './run-call.ts';
 
@@ -41,14 +41,14 @@ export class RestSession {
     this.#session.refreshGuardFlags();
     return call.kind === 'pipeline'
       ? this.#runPipeline(call.commands, call.format)
-      : runCall(call, this.#send);
+      : runCall(call, this.#send, this.#core.commands);
   }
 
   /** Encodes each reply before the next command runs, so that neither commands nor replies pile up on the heap. */
   async #runPipeline(commands: Iterable<RestCommand>, format: ReplyFormat): Promise<RestResponse> {
     const response = new BatchResponse(format);
     for (const command of commands) {
-      const each = translateCommand(command);
+      const each = translateCommand(command, this.#core.commands);
       if (each instanceof ErrorReply) {
         response.add(each);
         continue;
@@ -97,6 +97,9 @@ export class RestSession {
  * @throws RestError if the command is rejected
  */
 export function openEventStream(core: Core, argv: readonly ByteString[], sink: EventSink): () => void {
+  const name = core.commands.find(argv[0]!)?.name;
+  if (name !== undefined && !STREAMING_COMMAND_PATTERN.test(name))
+    throw new RestError(400, `ERR Command "${name.toUpperCase()}" is not allowed in REST`);
   let hasEnded = false;
   const close = (): void => core.clients.close(session);
   const end = (): void => {
@@ -139,5 +142,6 @@ function executeCommand(
   session: Session,
   argv: readonly ByteString[],
 ): Reply | undefined {
-  return executor.execute(session, commands.find(argv[0]!), argv);
+  const command = isInternalRequest(argv) ? commands.findIgnoringRenames(argv[0]!) : commands.find(argv[0]!);
+  return executor.execute(session, command, argv);
 }

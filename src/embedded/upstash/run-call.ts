@@ -1,19 +1,21 @@
 /** Runs the commands of a REST request on a Redis connection, and builds the response. */
-import { bytes } from '../../base/bytes.ts';
+
 import { ErrorReply, type Reply } from '../../base/reply.ts';
-import { type SendCommands, type Translation, translateCommand } from './dialect.ts';
+import type { CommandTable } from '../core/command/command-table.ts';
+import { createInternalRequest, type SendCommands, type Translation, translateCommand } from './dialect.ts';
 import type { RestCall } from './request.ts';
 import { BatchResponse, commandResponse, type RestResponse } from './response.ts';
 
-const MULTI = [bytes('MULTI')];
-const EXEC = [bytes('EXEC')];
+const MULTI = createInternalRequest('MULTI');
+const EXEC = createInternalRequest('EXEC');
 
 export async function runCall(
   call: Exclude<RestCall, { kind: 'stream' }>,
   send: SendCommands,
+  table?: CommandTable,
 ): Promise<RestResponse> {
   const { kind, commands, format } = call;
-  const translated = Array.from(commands, translateCommand);
+  const translated = Array.from(commands, (command) => translateCommand(command, table));
   const runnable = translated.filter((each): each is Translation => !(each instanceof ErrorReply));
   const requests = runnable.map(({ argv }) => argv);
   const results = await (kind === 'multi-exec'

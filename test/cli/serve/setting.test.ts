@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
 import { parseOptionDirectives } from '../../../src/cli/serve/option-lines.ts';
-import { exposureWarning } from '../../../src/cli/serve/serve.ts';
 import {
   applySettings,
   checkSettings,
   describeIgnoredSettings,
   settingsOf,
 } from '../../../src/cli/serve/setting.ts';
+import { exposureWarnings } from '../../../src/cli/terminal/exposure.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 
 const read = (...args: string[]) => settingsOf(parseOptionDirectives(args, []));
@@ -103,8 +103,8 @@ describe('the startup warning about network exposure', () => {
   ])(
     'is printed only if a non-loopback address has no password (bind %j, settings %j)',
     (hosts, settings, text) => {
-      const { core } = new Engine();
-      const notice = exposureWarning(Object.assign(core.config, settings), hosts);
+      const { core } = new Engine({ config: settings });
+      const [notice] = exposureWarnings(core, hosts, { isDebugChosen: true });
       if (text === undefined) expect(notice).toBeUndefined();
       else expect(notice).toMatch(text);
     },

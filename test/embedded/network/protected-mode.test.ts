@@ -1,6 +1,5 @@
 /** Tests only the decision logic: no test uses an interface other than loopback. */
 import { describe, expect, it } from 'vitest';
-import { Config } from '../../../src/embedded/core/parameter/config.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import {
   isDeniedByProtectedMode,
@@ -12,16 +11,16 @@ const REMOTE = ['192.0.2.7', '::ffff:192.0.2.7', '2001:db8::1', 'fe80::1', '1.12
 
 describe('protected mode', () => {
   it('rejects non-loopback clients when no password is set', () => {
-    const config = new Config();
-    expect(REMOTE.filter((address) => isDeniedByProtectedMode(config, address))).toEqual(REMOTE);
-    expect(LOOPBACK.filter((address) => isDeniedByProtectedMode(config, address))).toEqual([]);
+    const { core } = new Engine();
+    expect(REMOTE.filter((address) => isDeniedByProtectedMode(core, address))).toEqual(REMOTE);
+    expect(LOOPBACK.filter((address) => isDeniedByProtectedMode(core, address))).toEqual([]);
   });
 
   it('accepts all clients when a password is set or protected mode is off', () => {
-    const withPassword = Object.assign(new Config(), { requirepass: 'secret' });
-    const switchedOff = Object.assign(new Config(), { 'protected-mode': false });
-    for (const config of [withPassword, switchedOff])
-      expect(REMOTE.filter((address) => isDeniedByProtectedMode(config, address))).toEqual([]);
+    const withPassword = new Engine({ password: 'secret' });
+    const switchedOff = new Engine({ config: { 'protected-mode': false } });
+    for (const { core } of [withPassword, switchedOff])
+      expect(REMOTE.filter((address) => isDeniedByProtectedMode(core, address))).toEqual([]);
   });
 
   it('is controlled by a listen() option and by CONFIG SET', async () => {

@@ -9,6 +9,12 @@ export interface Request {
 }
 
 const HEADER_TERMINATOR = '\r\n\r\n';
+/**
+ * A web page can send a POST to the port, with a Content-Length and a `launch` request as its body. But it can't leave out
+ * the request line, which isn't a header field.
+ */
+const HEADER_START_PATTERN = /^\s*[\w-]+:/;
+const MAX_HEADER_BYTES = 2 ** 16;
 const CONTENT_LENGTH_PATTERN = /^Content-Length: *(\d+)$/im;
 /**
  * The maximum message size, far above what any editor sends. Without a limit, a corrupt length would make the adapter
@@ -34,12 +40,17 @@ export class MessageReader {
 
   #takeNextBody(): string | undefined {
     const end = this.#input.indexOf(HEADER_TERMINATOR);
+    if (end < 0 && this.#input.length > MAX_HEADER_BYTES)
+      throw new Error('invalid Debug Adapter Protocol message: the header is too long');
     if (end < 0) return undefined;
-    const length = Number(
-      CONTENT_LENGTH_PATTERN.exec(this.#input.toString('latin1', 0, end))?.[1] ?? Number.NaN,
-    );
+    const header = this.#input.toString('latin1', 0, end);
+    const length = Number(CONTENT_LENGTH_PATTERN.exec(header)?.[1] ?? Number.NaN);
     if (!(length <= MAX_MESSAGE_BYTES))
       throw new Error('invalid Debug Adapter Protocol message: missing or invalid Content-Length');
+    if (!HEADER_START_PATTERN.test(header))
+      throw new Error(
+        'invalid Debug Adapter Protocol message: it must start with a header field, so HTTP requests are refused',
+      );
     const start = end + HEADER_TERMINATOR.length;
     if (this.#input.length < start + length) return undefined;
     const body = this.#input.toString('utf8', start, start + length);

@@ -126,7 +126,7 @@ function createCommandRunner(core: Core): (name: string, ...args: readonly strin
   const session = createSynchronousSession(core);
   return (name, ...args) => {
     const argv = [name, ...args].map(bytes);
-    const reply = core.executor.execute(session, core.commands.find(bytes(name)), argv);
+    const reply = core.executor.execute(session, core.commands.findIgnoringRenames(name), argv);
     if (reply instanceof ErrorReply) throw new Error(reply.text);
     return reply ?? null;
   };

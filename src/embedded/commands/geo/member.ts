@@ -48,7 +48,7 @@ export const geoadd = command(
       const point = pointArg(arg(argv, i), arg(argv, i + 1));
       zaddArgv.push(bytes(String(encodeScore(point))), arg(argv, i + 2));
     }
-    const zadd = ctx.server.commands.get('zadd')?.handler as Handler;
+    const zadd = ctx.server.commands.findIgnoringRenames('zadd')?.handler as Handler;
     const before = ctx.dirty;
     const reply = zadd(ctx, zaddArgv as unknown as Argv);
     if (ctx.dirty !== before) ctx.propagateArgv(zaddArgv);

@@ -107,9 +107,9 @@ export class CommandTable {
     return table;
   }
 
-  /** Returns an unshared copy of the table, whose commands can safely be renamed. */
+  /** Returns an unshared copy of the table, whose commands can safely be renamed. They keep their IDs, which ACL rules refer to. */
   copy(): CommandTable {
-    return CommandTable.of([...this.values()]);
+    return new CommandTable(this.#families, this.#release);
   }
 
   /** How many commands there are, without subcommands. */
@@ -156,7 +156,7 @@ export class CommandTable {
     if (command === undefined) throw new Error('No such command in rename-command');
     if (commands.has(to.toLowerCase())) throw new Error('Target command name already exists');
     commands.delete(from.toLowerCase());
-    this.#renamedByOriginalName.set(from.toLowerCase(), command);
+    this.#renamedByOriginalName.set(command.name, command);
     if (to !== '') commands.set(to.toLowerCase(), command);
     this.#recentNameCache.fill(undefined);
     this.#categories = undefined;
@@ -167,6 +167,11 @@ export class CommandTable {
   /** Looks up a command from the AOF or a master, which may use its name from before `rename-command`. */
   findByOriginalName(name: string): Command | undefined {
     return this.find(name) ?? this.#renamedByOriginalName.get(name.toLowerCase());
+  }
+
+  /** Looks up a command that the server runs for its own purposes, whatever `rename-command` has done to its name. */
+  findIgnoringRenames(name: string): Command | undefined {
+    return this.#renamedByOriginalName.get(name.toLowerCase()) ?? this.find(name);
   }
 
   /** Looks up a command by name, ignoring case. */

@@ -32,12 +32,17 @@ const HINTS_BY_SETTING: ReadonlyMap<string, string> = new Map([
 
 /**
  * Settings that redis-server only accepts at startup. `config` can set them, because the engine opens its files
- * afterwards.
+ * and ports afterwards.
  */
-const STARTUP_ONLY_SETTINGS: ReadonlySet<string> = new Set(['appenddirname', 'appendfilename']);
+const STARTUP_ONLY_SETTINGS: ReadonlySet<string> = new Set([
+  'appenddirname',
+  'appendfilename',
+  'enable-debug-command',
+  'enable-protected-configs',
+]);
 
 /**
- * Applies any setting that CONFIG SET accepts, plus those in STARTUP_SETTINGS. @throws TypeError for an unknown name or an
+ * Applies any setting that CONFIG SET accepts, plus those in STARTUP_ONLY_SETTINGS. @throws TypeError for an unknown name or an
  * invalid value
  */
 export function applyConfig(core: Core, config: ConfigOption): void {

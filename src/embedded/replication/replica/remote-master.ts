@@ -13,7 +13,7 @@ import type { LinkState, MasterLink, TransferProgress } from '../state/master-li
 import { StreamReader } from '../stream/stream-reader.ts';
 import type { Follower } from './follower.ts';
 import { type PsyncReply, performHandshake } from './handshake.ts';
-import { openSocket } from './open-socket.ts';
+import { type OpeningSocket, openSocket } from './open-socket.ts';
 import { DivergenceError } from './replication-applier.ts';
 import { isSnapshotContentError, receiveSnapshot } from './snapshot-transfer.ts';
 import { SocketInput } from './socket-input.ts';
@@ -91,7 +91,18 @@ export class RemoteMaster implements MasterLink {
     log.write('notice', `Connecting to MASTER ${host}:${port}`);
     this.state = 'connecting';
     this.#reader = undefined;
-    const { socket, openEvent } = openSocket(config, this.address);
+    let opening: OpeningSocket;
+    try {
+      opening = openSocket(config, this.address);
+    } catch (error) {
+      log.write('warning', `Unable to connect to MASTER: ${(error as Error).message}`);
+      this.#scheduleReconnect();
+      return;
+    }
+    const { socket, openEvent } = opening;
+    socket.on('error', ({ message }) => {
+      if (this.state === 'connecting') log.write('warning', `Error condition on socket for SYNC: ${message}`);
+    });
     this.#socket = socket;
     const input = new SocketInput(socket);
     socket.on('data', ({ length }: Buffer) => {
@@ -227,6 +238,11 @@ export class RemoteMaster implements MasterLink {
       log.write('notice', 'Connection with master lost.');
       this.downSinceMs = world.nowMs();
     }
+    this.#scheduleReconnect();
+  }
+
+  #scheduleReconnect(): void {
+    const { world } = this.#follower.core;
     this.state = 'connect';
     this.transfer = undefined;
     this.#reportFirstSync(false);

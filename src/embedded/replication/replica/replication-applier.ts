@@ -107,7 +107,7 @@ export class ReplicationApplier {
   }
 
   #buildCommand(name: string, ...args: string[]): QueuedCommand {
-    const command = this.#core.commands.findByOriginalName(name) as Command;
+    const command = this.#core.commands.findIgnoringRenames(name) as Command;
     return { command, argv: [bytes(name), ...args.map(bytes)] };
   }
 

@@ -1,6 +1,9 @@
 /** Builds the replies of SENTINEL MASTER, REPLICAS and SENTINELS, with the same field names and order as Redis. */
+
 import { bytes } from '../../../base/bytes.ts';
 import { MapReply } from '../../../base/reply.ts';
+import type { Session } from '../../core/client/session.ts';
+import { announcedHost } from '../announced-host.ts';
 import type { Monitor, Peer } from '../monitor/monitor.ts';
 import type { WatchedServer } from '../monitor/watched-server.ts';
 import { type Endpoint, formatAddress } from '../network.ts';
@@ -14,14 +17,14 @@ function toMapReply(fields: Fields): MapReply {
 function commonInstanceFields(
   monitor: Monitor,
   endpoint: Endpoint,
-  own: { readonly name: string; readonly runId: string; readonly kind: string },
+  own: { readonly name: string; readonly runId: string; readonly kind: string; readonly client: Session },
 ): Fields {
   const answeredMs = monitor.nowMs() - monitor.lastSeenAtMs(endpoint);
   const isDown = monitor.isDown(endpoint);
   const isObjectivelyDown = endpoint === monitor.master && monitor.isObjectivelyDown;
   return {
     name: own.name,
-    ip: endpoint.host,
+    ip: announcedHost(endpoint.host, own.client),
     port: endpoint.port,
     runid: own.runId,
     flags: `${isDown ? 's_down,' : ''}${isObjectivelyDown ? 'o_down,' : ''}${own.kind}${isDown ? ',disconnected' : ''}`,
@@ -42,11 +45,11 @@ function serverFields(monitor: Monitor, server: WatchedServer): Fields {
   };
 }
 
-export function describeMaster(monitor: Monitor): MapReply {
+export function describeMaster(monitor: Monitor, client: Session): MapReply {
   const { master } = monitor;
   const { name, quorum, failoverTimeoutMs, parallelSyncs = 1 } = monitor.settings;
   return toMapReply({
-    ...commonInstanceFields(monitor, master, { name, runId: master.runId, kind: 'master' }),
+    ...commonInstanceFields(monitor, master, { name, runId: master.runId, kind: 'master', client }),
     ...serverFields(monitor, master),
     'config-epoch': monitor.config.epoch,
     'num-slaves': monitor.replicas.length,
@@ -57,18 +60,19 @@ export function describeMaster(monitor: Monitor): MapReply {
   });
 }
 
-export function describeReplica(monitor: Monitor, replica: WatchedServer): MapReply {
+export function describeReplica(monitor: Monitor, replica: WatchedServer, client: Session): MapReply {
   const { master, isConnectedToMaster } = replica;
   return toMapReply({
     ...commonInstanceFields(monitor, replica, {
       name: formatAddress(replica),
       runId: replica.runId,
       kind: 'slave',
+      client,
     }),
     ...serverFields(monitor, replica),
     'master-link-down-time': 0,
     'master-link-status': isConnectedToMaster ? 'ok' : 'err',
-    'master-host': master?.host ?? '?',
+    'master-host': announcedHost(master?.host ?? '?', client),
     'master-port': master?.port ?? 0,
     'slave-priority': replica.priority,
     'slave-repl-offset': replica.offset,
@@ -76,10 +80,10 @@ export function describeReplica(monitor: Monitor, replica: WatchedServer): MapRe
   });
 }
 
-export function describeSentinel(monitor: Monitor, peer: Peer): MapReply {
+export function describeSentinel(monitor: Monitor, peer: Peer, client: Session): MapReply {
   const { id, vote } = peer.monitor;
   return toMapReply({
-    ...commonInstanceFields(monitor, peer, { name: id, runId: id, kind: 'sentinel' }),
+    ...commonInstanceFields(monitor, peer, { name: id, runId: id, kind: 'sentinel', client }),
     'last-hello-message': monitor.nowMs() - monitor.lastSeenAtMs(peer),
     'voted-leader': vote.leader || '?',
     'voted-leader-epoch': vote.epoch,

@@ -1,9 +1,12 @@
 /** The SENTINEL command, and the subcommands that query a sentinel or force a failover. */
+
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply, NULL_ARRAY, OK, type Reply, Status } from '../../../base/reply.ts';
+import type { Session } from '../../core/client/session.ts';
 import type { Command } from '../../core/command/command.ts';
 import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
+import { announcedHost } from '../announced-host.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { baseSpec, NO_SUCH_MASTER } from './base-spec.ts';
 import { configurationCommands } from './configure.ts';
@@ -44,12 +47,13 @@ const HELP = [
 
 /** Builds the SENTINEL command for one sentinel. */
 export function sentinelCommand(monitor: Monitor): Command {
-  const ofMaster = (name: string, summary: string, answer: () => Reply): Command =>
-    command({ ...baseSpec, name, summary, arity: 3, syntax: 'master-name' }, (_ctx, argv) => {
+  const ofMaster = (name: string, summary: string, answer: (client: Session) => Reply): Command =>
+    command({ ...baseSpec, name, summary, arity: 3, syntax: 'master-name' }, ({ session }, argv) => {
       if (!isWatched(monitor, argv[2])) throw NO_SUCH_MASTER;
-      return answer();
+      return answer(session);
     });
-  const replicas = (): Reply => monitor.replicas.map((replica) => describeReplica(monitor, replica));
+  const replicas = (client: Session): Reply =>
+    monitor.replicas.map((replica) => describeReplica(monitor, replica, client));
   return containerCommand({
     ...baseSpec,
     name: 'sentinel',
@@ -65,7 +69,7 @@ export function sentinelCommand(monitor: Monitor): Command {
       ),
       command(
         { ...baseSpec, name: 'masters', summary: 'Shows the monitored masters.', arity: 2, syntax: '' },
-        () => (monitor.isWatching ? [describeMaster(monitor)] : []),
+        ({ session }) => (monitor.isWatching ? [describeMaster(monitor, session)] : []),
       ),
       command(
         {
@@ -75,16 +79,18 @@ export function sentinelCommand(monitor: Monitor): Command {
           arity: 3,
           syntax: 'master-name',
         },
-        (_ctx, argv) => {
+        ({ session }, argv) => {
           const { host, port } = monitor.master;
-          return isWatched(monitor, argv[2]) ? [bytes(host), bytes(String(port))] : NULL_ARRAY;
+          return isWatched(monitor, argv[2])
+            ? [bytes(announcedHost(host, session)), bytes(String(port))]
+            : NULL_ARRAY;
         },
       ),
-      ofMaster('master', 'Shows the state of the master.', () => describeMaster(monitor)),
+      ofMaster('master', 'Shows the state of the master.', (client) => describeMaster(monitor, client)),
       ofMaster('replicas', 'Shows the replicas of the master.', replicas),
       ofMaster('slaves', 'Shows the replicas of the master.', replicas),
-      ofMaster('sentinels', 'Shows the other sentinels.', () =>
-        monitor.peers.map((peer) => describeSentinel(monitor, peer)),
+      ofMaster('sentinels', 'Shows the other sentinels.', (client) =>
+        monitor.peers.map((peer) => describeSentinel(monitor, peer, client)),
       ),
       ofMaster('ckquorum', 'Checks whether enough sentinels are reachable for a failover.', () =>
         checkQuorum(monitor),

@@ -1,0 +1,20 @@
+/** Which arguments of `tidelock serve` are its own options, and which are a directive's values. */
+import { expect, it } from 'vitest';
+import { createProgram } from '../../../src/cli/program.ts';
+
+it.each([
+  ['--user app on -acl -script -hset -publish', {}, '--user app on -acl -script -hset -publish'],
+  ['--user app -acl -p 7000 -asecret', { port: 7000, requirepass: 'secret' }, '--user app -acl'],
+  ['--masterauth -p123', {}, '--masterauth -p123'],
+  ['--rename-command config -admin -p1', { port: 1 }, '--rename-command config -admin'],
+  ['--bind 127.0.0.1 -host -p7000', { port: 7000 }, '--bind 127.0.0.1 -host'],
+  ['--dir data -asecret', { requirepass: 'secret' }, '--dir data'],
+  ['--dir=data -asecret', { requirepass: 'secret' }, '--dir=data'],
+  ['-p7000 redis.conf --quiet', { port: 7000, quiet: true }, 'redis.conf'],
+  ['--requirepass --user --port=1', { port: 1, requirepass: '--user' }, ''],
+  ['--no-port -- redis.conf', { port: false }, 'redis.conf'],
+])('%s sets the options %j, and leaves "%s"', (line, options, others) => {
+  const serve = createProgram('serve').commands[0]!;
+  expect(serve.parseOptions(line.split(' ')).unknown.join(' ')).toBe(others);
+  expect(serve.opts()).toEqual(options);
+});
