@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { bytes } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import type { Core } from '../../embedded/core/core.ts';
-import { pathOf } from '../../embedded/network/setting-path.ts';
+import { pathOf } from '../../embedded/network/settings/setting-path.ts';
 import { pathExists } from '../../embedded/persistence/disk/path-exists.ts';
 import { isSingleNodeConfig, startSingleNodeCluster } from '../../embedded/topology/single-node-cluster.ts';
 import { replaceFile } from './replace-file.ts';

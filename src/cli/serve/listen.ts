@@ -120,7 +120,7 @@ async function openTlsPort(
   place: { port: number; host: readonly string[] },
 ): Promise<Server> {
   const { core } = engine;
-  const { readServerTlsOptions } = await import('../../embedded/network/tls-options.ts');
+  const { readServerTlsOptions } = await import('../../embedded/network/settings/tls-options.ts');
   const server = await openListener(engine, { ...place, tls: readServerTlsOptions(core.config) });
   const applyCertificates = (): void => server.setSecureContext(readServerTlsOptions(core.config));
   core.files = { ...core.files, applyCertificates };

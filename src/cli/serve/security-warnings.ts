@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { bytes, toText } from '../../base/bytes.ts';
 import type { Core } from '../../embedded/core/core.ts';
-import { pathOf } from '../../embedded/network/setting-path.ts';
+import { pathOf } from '../../embedded/network/settings/setting-path.ts';
 import { exposureWarnings } from '../terminal/exposure.ts';
 import { type Setting, settingText } from './setting.ts';
 

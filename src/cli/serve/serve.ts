@@ -9,7 +9,7 @@ import type { Core } from '../../embedded/core/core.ts';
 import type { LogLine } from '../../embedded/core/parameter/log.ts';
 import type { ServerAddress } from '../../embedded/core/port/replication.ts';
 import type { Server } from '../../embedded/network/server.ts';
-import { pathOf } from '../../embedded/network/setting-path.ts';
+import { pathOf } from '../../embedded/network/settings/setting-path.ts';
 import { formatLogLine } from '../terminal/log-line.ts';
 import { type Directive, readConfiguration } from './config-file.ts';
 import { type HttpListenOptions, listen, listenHttp } from './listen.ts';

@@ -4,7 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import type { Config } from '../../core/parameter/config.ts';
 import type { ServerAddress } from '../../core/port/replication.ts';
-import { readReplicaTlsOptions } from '../../network/tls-options.ts';
+import { readReplicaTlsOptions } from '../../network/settings/tls-options.ts';
 
 export interface OpeningSocket {
   readonly socket: Socket;

@@ -1,7 +1,7 @@
 /** Finds the files that settings name. */
 import { existsSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
-import { bytes, toText } from '../../base/bytes.ts';
+import { bytes, toText } from '../../../base/bytes.ts';
 
 /**
  * Resolves a relative path against the data directory, because that is redis-server's working directory. A file that

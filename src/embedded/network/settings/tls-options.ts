@@ -3,10 +3,10 @@ import { constants } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectionOptions, SecureContextOptions, TlsOptions } from 'node:tls';
-import { bytes, toText } from '../../base/bytes.ts';
-import { describeSystemError } from '../../base/system-error.ts';
-import type { Config } from '../core/parameter/config.ts';
-import { findParameter, formatParameter, type Parameter } from '../core/parameter/parameter.ts';
+import { bytes, toText } from '../../../base/bytes.ts';
+import { describeSystemError } from '../../../base/system-error.ts';
+import type { Config } from '../../core/parameter/config.ts';
+import { findParameter, formatParameter, type Parameter } from '../../core/parameter/parameter.ts';
 import { pathOf } from './setting-path.ts';
 
 /** The protocol versions, oldest first, each with OpenSSL's flag that disables it. */
