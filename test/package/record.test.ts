@@ -10,6 +10,7 @@ import type * as Tidelock from '../../src/index.ts';
 import { listCommands } from './record/command-line.ts';
 import { PublicTypes } from './record/public-types.ts';
 import { SCRIPTS, WRITES } from './record/sample.ts';
+import { TypeHistory } from './record/type-history.ts';
 import { APP, run } from './run.ts';
 
 const RECORDS = fileURLToPath(new URL('released', import.meta.url));
@@ -40,14 +41,27 @@ const tidelock = (directory: string, ...args: readonly string[]) =>
   run(directory, process.execPath, CLI, ...args);
 
 describe('the public types', () => {
+  const history = new TypeHistory(read('.', 'types.txt'));
   let types: PublicTypes;
   beforeAll(() => {
     types = new PublicTypes(PACKAGE);
   });
 
   it.each(RELEASES)('still compile a program written for %s', (release) => {
-    const breaks = types.breaksOf(read(release, 'types.txt'));
+    const breaks = types.breaksOf(history.read(release));
     expect(breaks.filter((each) => !HARMLESS.some((pattern) => pattern.test(each)))).toEqual([]);
+  });
+
+  it('report a planted break for just the releases that had the declaration', () => {
+    const planted = new TypeHistory(String(history));
+    const intact = history.read('0.11.0');
+    const withMember = intact.replace(/^tidelock\/redlock value Redlock .*\n/m, '$& .planted > number\n');
+    const records = Object.entries({ a: withMember, b: withMember, c: intact, d: withMember });
+    for (const [release, record] of records) planted.add(release, record);
+    const stored = new TypeHistory(String(planted));
+    const isBroken = (release: string) =>
+      types.breaksOf(stored.read(release)).includes('tidelock/redlock value Redlock .planted is gone');
+    expect(['0.11.0', 'a', 'b', 'c', 'd'].filter(isBroken)).toEqual(['a', 'b', 'd']);
   });
 
   it.each([
