@@ -47,6 +47,15 @@ const dropIns = [DropIn, require('tidelock-redlock/node-redlock')].map(
 await Promise.all(dropIns.map((redlock) => redlock.using(['drop-in'], 10_000, () => increment('total'))));
 assert.equal(await ioredis.get('total'), '2');
 
+// A transaction fence accepts the locks of every other copy, and so gets as far as its database.
+const unreachable = () => Promise.reject(new Error('no database'));
+for (const { transactionFence } of [esm, cjs, full]) {
+  const sqlFence = transactionFence({ dialect: 'postgres', query: unreachable, transaction: unreachable });
+  const enter = (lock) => assert.rejects(sqlFence.enter(lock), /no database/);
+  for (const each of all) await each.using('wallet', enter);
+  for (const each of dropIns) await each.using(['wallet'], 10_000, (_, { lock }) => enter(lock));
+}
+
 await Promise.all(all.map((each) => each.close()));
 await Promise.all([ioredis.quit(), nodeRedis.close()]);
 console.log('done');

@@ -1,4 +1,4 @@
-/** Starts throwaway MariaDB and MongoDB servers on Unix sockets, and loads the drivers that `.ci/databases` installs. */
+/** Starts throwaway MariaDB and MongoDB servers, and loads the drivers that `.ci/databases` installs. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -6,6 +6,7 @@ import { createRequire } from 'node:module';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { findServer, TEST_DATABASES_DIRECTORY } from '../installed.ts';
+import { freePort } from '../redis/guarded-server.ts';
 
 export const loadDriver = createRequire(join(TEST_DATABASES_DIRECTORY, 'package.json'));
 
@@ -41,6 +42,20 @@ export function startMongoDb(): Promise<Server> {
     socket,
     '--nounixsocket',
   ]);
+}
+
+/** Starts a replica set with one member, which transactions need. A member needs a port. */
+export async function startMongoReplicaSet(): Promise<{ readonly url: string; stop(): Promise<void> }> {
+  const port = await freePort();
+  const host = `127.0.0.1:${port}`;
+  const { stop } = await start('mongod', /Waiting for connections/, (data) => [
+    ...['--dbpath', data, '--replSet', 'test'],
+    ...['--bind_ip', '127.0.0.1', '--port', String(port), '--nounixsocket'],
+  ]);
+  const client = new (loadDriver('mongodb').MongoClient)(`mongodb://${host}`, { directConnection: true });
+  await client.db('admin').command({ replSetInitiate: { _id: 'test', members: [{ _id: 0, host }] } });
+  await client.close();
+  return { url: `mongodb://${host}/app?replicaSet=test`, stop };
 }
 
 async function start(

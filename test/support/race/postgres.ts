@@ -11,8 +11,13 @@ const NON_ROOT_USER = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : 
 
 export const hasPostgres = POSTGRES_BIN !== undefined;
 
-/** Resolves to the socket's directory, which clients take as their host. */
-export async function startPostgres(): Promise<{ readonly host: string; stop(): Promise<void> }> {
+/**
+ * Resolves to the socket's directory, which clients take as their host.
+ * @param port also listens on this loopback port
+ */
+export async function startPostgres(
+  port?: number,
+): Promise<{ readonly host: string; stop(): Promise<void> }> {
   const host = mkdtempSync(join(tmpdir(), 'tidelock-postgres-'));
   chmodSync(host, 0o777);
   const [data, options] = [join(host, 'data'), { ...NON_ROOT_USER, cwd: host }];
@@ -21,7 +26,8 @@ export async function startPostgres(): Promise<{ readonly host: string; stop(): 
     ['-A', 'trust', '-U', 'postgres', '--no-sync', '--no-locale', data],
     options,
   );
-  const settings = ['listen_addresses=', 'fsync=off', 'deadlock_timeout=200'].flatMap((each) => ['-c', each]);
+  const network = port === undefined ? ['listen_addresses='] : ['listen_addresses=127.0.0.1', `port=${port}`];
+  const settings = [...network, 'fsync=off', 'deadlock_timeout=200'].flatMap((each) => ['-c', each]);
   const server = spawn(join(POSTGRES_BIN ?? '', 'postgres'), ['-D', data, '-k', host, ...settings], options);
   await new Promise((resolve, reject) => {
     server.stderr.on('data', (line) => String(line).includes('ready to accept') && resolve(line));

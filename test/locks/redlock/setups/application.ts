@@ -18,6 +18,8 @@ const RETRY_DELAY_MS = 100;
 export interface Holding {
   readonly isHeld: boolean;
   readonly token: number | undefined;
+  /** The drop-in's own lock object. */
+  readonly original?: object | undefined;
 }
 
 export interface Application {
@@ -84,6 +86,7 @@ function usingOf(redlock: DropIn): Application['using'] {
         work({
           // redlock 5 passes no context.
           token: context?.lock.token,
+          original: context?.lock,
           get isHeld() {
             return !signal.aborted;
           },

@@ -6,6 +6,7 @@
  */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { findLockView } from '../../../../src/locks/redlock/hold/lock-view.ts';
 import type { LockUnavailable, Redlock } from '../../../../src/redlock.ts';
 import { findOnPath } from '../../../support/installed.ts';
 import { isInstalled } from '../../../support/runtimes.ts';
@@ -52,6 +53,11 @@ const OLD_MASTER = /connected to a replica|ECONNREFUSED/;
 function messageOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   return [error.message, messageOf(error.cause) ?? []].flat().join(': ');
+}
+
+/** A fence asks Redis before it replaces or reports a foreign token. */
+async function assertConfirmed(lock: Holding): Promise<void> {
+  assert.ok(await findLockView(lock.original ?? lock)?.confirm(), "Redis doesn't confirm a held lock");
 }
 
 /** Returns the programs that a setup needs and that aren't installed. */
@@ -122,7 +128,7 @@ class Run {
     const holder = await start({});
     const existingProcess = await start(needsWitness ? { reconnectMs: 50 } : {});
     const original = setup.api === 'drop-in' ? await start({ reconnectMs: 50, isRedlock5: true }) : undefined;
-    for (const app of [holder, existingProcess]) await this.#use(app, 'first', LONG_WAIT);
+    for (const app of [holder, existingProcess]) await this.#use(app, 'first', LONG_WAIT, assertConfirmed);
 
     this.stage = 'before the event';
     await prepareLoss(setup, deployment);
