@@ -24,6 +24,7 @@ const BENCHMARKS = [
   'lock/burst',
   'lock/minority',
   'lock/restart',
+  'lock/fence',
 ];
 const selectedNames = process.argv.slice(2);
 const unknownNames = selectedNames.filter((name) => name !== 'page' && !BENCHMARKS.includes(name));

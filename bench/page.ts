@@ -45,6 +45,7 @@ const TABLES: Readonly<Record<string, Table>> = {
   },
   minority: { command: ['lock/minority.ts'] },
   restart: { command: ['lock/restart.ts'] },
+  fence: { command: ['lock/fence.ts'] },
   suite: { command: ['test-suite.ts'] },
   scripts: {
     command: ['everyday.ts', '--only', 'one line|bucket|BullMQ|JSON|struct'],
