@@ -3,7 +3,6 @@ import {
   COLUMNS,
   IMPOSSIBLE,
   NEEDS_WITNESS,
-  PAUSES,
   type Pattern,
   REFUSED,
   type Setup,
@@ -19,7 +18,6 @@ const HEADINGS = {
   event: 'Event',
 } as const;
 const NAMES = Object.keys(HEADINGS) as (keyof Setup)[];
-const PAUSE_TEXTS = { none: 'none', grace: '10 s, or `maxTtlMs`', failover: '25 s, or `maxTtlMs` + 15 s' };
 
 function describeValues(column: keyof Setup): readonly string[] {
   return Object.values(COLUMNS[column]).map((value) => (typeof value === 'string' ? value : value.title));
@@ -48,7 +46,7 @@ export function renderLockSetups(): string {
     generatedNotice('test/locks/redlock/setups/table.ts'),
     '# Supported lock setups',
     'These setups are tested on real servers. You can combine the values freely, except as listed below. The tests contain every *pair* of ' +
-      'values, and check that a lock has one holder, that locks are granted again in time, that a writer among readers is served, and that ' +
+      'values, and check that a lock has one holder, that locks are granted again [in time](../reference/grace-period.md#how-long-it-lasts), that a writer among readers is served, and that ' +
       'no lock is left behind. To run them in a clone of the repository, use `npm run soak -- lock-setups`.',
     table(
       ['', 'Tested'],
@@ -61,14 +59,6 @@ export function renderLockSetups(): string {
     patternTable(
       REFUSED.map(({ when, why }) => [when, `${why}.`]),
       'Why',
-    ),
-    '## How long new locks pause',
-    'The first row that matches gives the longest [grace period](locks-in-production.md#when-redis-restarts) once the server is back. Other ' +
-      'events have none. While a hash slot is migrating, holders renew and release their locks in it, but nobody can acquire one. ' +
-      '`appendfsync always` has [exceptions](../reference/grace-period.md#restarts-with-appendfsync-always).',
-    patternTable(
-      PAUSES.map(([pattern, pause]) => [pattern, PAUSE_TEXTS[pause]]),
-      'Pause',
     ),
     '## Where two holders are possible',
     'These options turn the protection against an event off:',

@@ -164,9 +164,9 @@ export const NEEDS_WITNESS: readonly Pattern[] = [
 
 /**
  * The longest pause in granting new locks once the server is back. The first row that matches applies, and other
- * combinations have none. `grace` is 10 s or `maxTtlMs`, and `failover` is 15 s more.
+ * combinations have none. `grace` is 10 s or `maxTtlMs`, and `failover` is 15 s more. docs/reference/grace-period.md lists the same limits.
  */
-export const PAUSES: readonly (readonly [Pattern, 'none' | 'grace' | 'failover'])[] = [
+const PAUSES: readonly (readonly [Pattern, 'none' | 'grace' | 'failover'])[] = [
   [{ option: ['restart: nothing', 'tolerate'] }, 'none'],
   // For a node's first 15 minutes, each slot that no lock has used counts as new, whatever the event.
   [{ option: ['quarantineNewServers'], deployment: ['Cluster'] }, 'failover'],
