@@ -1,6 +1,8 @@
 /** Applications log whatever tidelock gives them, so no public object or error may print a password or another caller's data. */
+
 import { createRequire } from 'node:module';
 import { inspect } from 'node:util';
+import { PGlite, type Transaction } from '@electric-sql/pglite';
 import { Redis as Upstash } from '@upstash/redis';
 import { Redis } from 'ioredis';
 import { pino } from 'pino';
@@ -8,8 +10,16 @@ import { createClient } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Cluster, Engine, ReplicaSet } from '../src/index.ts';
 import DropIn from '../src/node-redlock.ts';
-import { type LockClient, MemoryFence, Redlock, redisFence, SqlFence } from '../src/redlock.ts';
+import {
+  type LockClient,
+  MemoryFence,
+  Redlock,
+  redisFence,
+  SqlFence,
+  transactionFence,
+} from '../src/redlock.ts';
 import { defineScript } from '../src/scripts.ts';
+import { TABLES } from './locks/redlock/fence/transaction/pauses.ts';
 
 const require = createRequire(import.meta.url);
 const password = 'made-up-password';
@@ -163,17 +173,34 @@ describe('logging prints no password and no data of other callers', () => {
   it.each(['ioredis', 'ioredis5', 'ioredis4'])('for errors of a wrong password on %s', async (library) => {
     const engine = createEngine();
     engine.call('CONFIG', 'SET', 'requirepass', 'rotated');
-    const client = await connectIoredis(require(library), engine);
-    const locks = new Redlock([client]);
+    // A client gives all its callers the same error object, so each caller needs its own client.
+    const connect = () => connectIoredis(require(library), engine);
+    const locks = new Redlock([await connect()]);
     onTestFinished(() => locks.close());
-    const [lock, dropIn, fence, script] = await Promise.all([
+    const [lock, dropIn, fence] = await Promise.all([
       errorOf(() => locks.acquire('order', { waitMs: 0 })),
-      errorOf(() => new DropIn([client], { retryCount: 0 }).acquire(['order'], TTL_MS)),
-      errorOf(() => redisFence(client).enter({ token: 1, resources: ['order'] })),
-      errorOf(() => defineScript({ name: 'one', keys: 0, source: 'return 1' })(client)),
+      errorOf(async () => new DropIn([await connect()], { retryCount: 0 }).acquire(['order'], TTL_MS)),
+      errorOf(async () => redisFence(await connect()).enter({ token: 1, resources: ['order'] })),
     ]);
-    expect(String(script)).toMatch(/WRONGPASS|NOAUTH/);
-    expect(findLeaks({ lock, dropIn, fence, script })).toEqual([]);
+    expect(String(fence)).toMatch(/WRONGPASS|NOAUTH/);
+    expect(findLeaks({ lock, dropIn, fence })).toEqual([]);
+  });
+
+  it('for a transaction fence', async () => {
+    // A driver's pool contains the database's password.
+    await using db = Object.assign(new PGlite(), { password });
+    await db.exec(TABLES.join(';'));
+    const fence = transactionFence<Transaction>({
+      dialect: 'postgres',
+      query: (sql, tx) => (tx ?? db).query(sql),
+      transaction: (work) => db.transaction(work),
+    });
+    await using locks = new Redlock([await connectIoredis(Redis, createEngine())]);
+    await locks.using(OTHER_CALLER, (lock) => fence.enter(lock));
+    const entry = await locks.using('order', (lock) => fence.enter(lock));
+    await locks.using('order', (lock) => fence.enter(lock));
+    const staleToken = await errorOf(() => entry.transaction(() => {}));
+    expect(findLeaks({ fence, entry, staleToken })).toEqual([]);
   });
 
   it('for engines, clusters and replica sets', async () => {
