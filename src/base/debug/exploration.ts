@@ -9,6 +9,14 @@ export const EXPLORING_KEY = Symbol.for('tidelock.exploring');
  */
 export const LOCK_CALL_KEY = Symbol.for('tidelock.exploring.lock-call');
 
+/** A function on `globalThis` during an exploration, which implements `isLostInExploration`. */
+export const LOST_LOCK_KEY = Symbol.for('tidelock.exploring.lost-lock');
+
+/** Whether the explorer has taken away the lock with this value. A request that only finds that out would multiply its schedules. */
+export function isLostInExploration(value: string): boolean {
+  return Reflect.get(globalThis, LOST_LOCK_KEY)?.(value) === true;
+}
+
 /** @param realWorld the prototype through which the calling copy of the package reads real time */
 export type LockCallObserver = (realWorld: object) => ExploredCall;
 

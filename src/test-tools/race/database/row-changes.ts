@@ -16,6 +16,7 @@ export interface RowChange {
 }
 
 const NEW_ID_PLACEHOLDER = '"<new>"';
+const FENCE_TABLE = 'tidelock_fences';
 const FENCE_COLUMNS = 'entered,entry,name,token';
 
 export class RowDiffer {
@@ -71,12 +72,18 @@ export class RowDiffer {
   }
 }
 
-/** Leaves out the marks of `transactionFence`, whose table may have any name. They are random, and `setup` needn't reset them. */
+/**
+ * Leaves out the marks of `transactionFence`, whose table may have any name, and those of the manual's fence for MongoDB.
+ * They are random, and `setup` needn't reset them.
+ */
 export function removeFenceRows(tables: Tables): Tables {
   const isFence = ([row = {}]: readonly Row[]) =>
     Object.keys(row).sort().join() === FENCE_COLUMNS && /^[\da-f]{64}$/.test(String(row.name));
   return new Map(
-    [...tables].map(([name, table]) => [name, isFence(table.rows) ? { ...table, rows: [] } : table]),
+    [...tables].map(([name, table]) => [
+      name,
+      name === FENCE_TABLE || isFence(table.rows) ? { ...table, rows: [] } : table,
+    ]),
   );
 }
 

@@ -2,6 +2,7 @@
 import dns from 'node:dns';
 import dnsPromises from 'node:dns/promises';
 import type { Socket } from 'node:net';
+import { fromText } from '../../../base/bytes.ts';
 import { VERSION } from '../../../base/package-version.ts';
 import { ManualWorld } from '../../../base/world.ts';
 import { FLAGS } from '../../../embedded/core/command/command.ts';
@@ -120,7 +121,8 @@ export class RedisHost implements ExclusiveRouter {
   createOperation(actor: Actor, argv: Argv, own: OperationParts): Operation {
     const name = commandName(argv[0]);
     const at = this.#pendingCallStacks.findIndex((each) => each.actor === actor && each.name === name);
-    const { isTracing } = this.runtime;
+    const { isTracing, locks } = this.runtime;
+    const lockRole = locks.areAtomic ? findLockRole(argv) : undefined;
     const isRead = () => ((this.server.findCommand(argv)?.mask ?? 0) & FLAGS.readonly) !== 0;
     let access: Access | undefined;
     return {
@@ -131,7 +133,11 @@ export class RedisHost implements ExclusiveRouter {
       predictAccess: () =>
         this.isSharedConnection(own.queueOwner) ? undefined : (access ??= this.server.predictAccess(argv)),
       stack: at < 0 ? this.runtime.captureStack() : this.#pendingCallStacks.splice(at, 1)[0]?.stack,
-      lockRole: this.runtime.locks.areAtomic ? findLockRole(argv) : undefined,
+      lockRole,
+      releasedLock:
+        lockRole === 'release'
+          ? locks.grants.find(({ lock }) => argv.includes(fromText(lock.value)))
+          : undefined,
       queueRole: () => (actor.role === 'background' ? this.server.findQueueRole(argv) : undefined),
       allowsFault: (fault) => fault === 'lost reply' || (this.server.isReplicaBehind && isRead()),
       describe: (options) => this.requestFormatter.format(argv, isTracing && !options?.isVerbatim),

@@ -51,6 +51,8 @@ export interface Operation {
   queueRole?(): 'housekeeping' | 'job' | undefined;
   /** Only set if acquisitions are single steps. */
   readonly lockRole?: LockRole | undefined;
+  /** The lock that a `release` is for. */
+  readonly releasedLock?: object | undefined;
   /** Whether this fault can be injected into the operation. */
   allowsFault?(fault: OperationFault): boolean;
   /** Formats the operation with its arguments. For a report it may shorten them, unless `isVerbatim` is set. */
@@ -60,6 +62,10 @@ export interface Operation {
 
 /** The purpose of a lock client's operation. A `try` is an acquisition that may give up without any time passing. */
 export type LockRole = 'acquire' | 'try' | 'extend' | 'release' | 'other';
+
+export function isSameRelease(one: Operation, other: Operation): boolean {
+  return one.releasedLock !== undefined && one.releasedLock === other.releasedLock;
+}
 
 export interface QueuePosition {
   readonly connection: object;

@@ -2,7 +2,7 @@
 import { toText } from '../../../base/bytes.ts';
 import { removeInternalLockKeys } from '../redis/final-data.ts';
 import { type KeyLocation, resourceName } from '../redis/server.ts';
-import { Actor, callerLetter, Footprint, type Operation, Step } from '../runtime/actor.ts';
+import { Actor, callerLetter, Footprint, isSameRelease, type Operation, Step } from '../runtime/actor.ts';
 import { STEPS_RESOURCE } from '../step/scheduled-call.ts';
 import { BACKGROUND_GRACE_MS, releaseResources } from './clean-up.ts';
 import { Latency } from './latency.ts';
@@ -307,6 +307,7 @@ export class Execution {
     this.#choices.trackLateSteps(move);
     this.#hasFault ||= isFault(move);
     this.#latency.beginMove();
+    this.#lockFaults.beginMove(move);
     const waiting = move.kind === 'wait' && !move.isLatency ? this.#listWaitingCallers() : [];
     const finished = this.actors.filter(({ role, isFinished }) => role === 'client' && isFinished);
     const footprint = await this.#dispatch(move);
@@ -360,7 +361,8 @@ export class Execution {
     footprint.conflictsWithAll = move.kind !== 'lost lock';
     if (move.kind === 'wait') {
       const { timerPolicy } = this.#sandbox;
-      const woken = this.#sleepingActors.find((each) => timerPolicy.wakesAtMs(each) === this.nowMs + move.ms);
+      const sleepers = this.#lockFaults.isLockTick(move) ? [] : this.#sleepingActors;
+      const woken = sleepers.find((each) => timerPolicy.wakesAtMs(each) === this.nowMs + move.ms);
       if (move.isReplyDeferred) this.#deferTimers(move.ms);
       await this.#advanceTime(move.ms, isLatency(move) && !this.#model.hasRealLatency);
       this.#isSerial &&= !isLatency(move);
@@ -435,11 +437,23 @@ export class Execution {
       if (step.continuationReason === 'lock' && next?.lockRole === undefined) break;
     }
     runtime.locks.protocol = undefined;
+    if (move.fault === undefined && !delaysReply(move)) await this.#releaseOnOtherServers(step);
     step.hasWritten ||= step.operations[0]?.kind === 'command' && step.footprint.writes.size > 0;
     this.hasOverlappingJobs ||=
       actor.role === 'background' && this.#sandbox.host.server.overlapsAnotherJob(step.footprint);
     step.wasBlocked ||= step.describeReply === undefined;
     return step.footprint;
+  }
+
+  /** Makes the release of a lock one step, however many servers its client has. */
+  async #releaseOnOtherServers({ actor, operations: [first], footprint }: Step): Promise<void> {
+    for (let parts = 0; first?.releasedLock !== undefined && parts < MAX_MOVES; parts++) {
+      const next = actor.readyOperations.find((each) => isSameRelease(each, first));
+      if (next === undefined) return;
+      actor.removePending([next]);
+      next.run(Object.assign(new Step(actor), { footprint }));
+      await this.#sandbox.quiescence.settle(this.actors, false);
+    }
   }
 
   /** Returns the operations at the head of a connection's queue that run as one atomic step, such as MULTI to EXEC. */

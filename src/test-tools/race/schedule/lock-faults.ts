@@ -6,16 +6,20 @@
  * The reductions follow Lipton (1975), and keep every order of the application's own steps:
  * - An unnoticed loss commutes with every step that doesn't touch the lock, so the holder takes no such step next.
  * - So does a pause, with every step after which the holder doesn't check its lock. That only shows once the step has run.
+ * - A lock client's timers don't divide a sleep: no caller starts and no lock is lost at one that has woken nobody.
  * - After a takeover, a release runs as early as it can, and an acquisition right before its caller's next step. That only
  *   shortens the time for which a lock is held, so it is off once a step could tell, or if callers share variables.
  */
 import type { ExploredLock } from '../../../base/debug/exploration.ts';
 import { ALL_KEYS_RESOURCE, type KeyLocation, resourceName } from '../redis/server.ts';
-import type { Actor, Footprint, Operation, Step } from '../runtime/actor.ts';
+import { type Actor, type Footprint, isSameRelease, type Operation, type Step } from '../runtime/actor.ts';
 import type { Grant } from '../runtime/granted-locks.ts';
 import { callerOfMove, isPlainStep, type Move, pickDefaultMove } from './move.ts';
 import type { Sandbox } from './sandbox.ts';
 import type { MemoryModel } from './step-choices.ts';
+
+const OWN_SERVER_REASON =
+  "a lock isn't stored on the explorer's server, so it couldn't be given to another caller. Pass your Redlock a Redis client instead of an `Engine`";
 
 export type LossMove = Extract<Move, { kind: 'lost lock' }>;
 
@@ -35,6 +39,8 @@ export class LockFaults {
   /** Whether another schedule, with a later pause, covers every way in which this one may continue. */
   #isRedundant = false;
   #isTakenOver = false;
+  #isAfterLockTick = false;
+  #progressBeforeMove = 0;
   /** The caller that has acquired a lock in the last move. */
   #newHolder: Actor | undefined;
 
@@ -66,6 +72,7 @@ export class LockFaults {
     for (const grant of grants) {
       runtime.locks.recordLoss(grant);
       lockSteps.removeLock(grant);
+      if (grant.keys.length === 0) runtime.setAside(OWN_SERVER_REASON);
       for (const key of grant.keys) footprint.writes.add(key);
       runtime.run({ actor }, () => (move.isNoticed ? grant.lock.expire() : concealLoss(grant.lock)));
     }
@@ -86,11 +93,31 @@ export class LockFaults {
     }
   }
 
+  /** Whether a move only lets time pass until a timer of a lock client. Call this before the move. */
+  isLockTick(move: Move): boolean {
+    const { clock, locks } = this.#sandbox.runtime;
+    if (move.kind !== 'wait' || !locks.areAtomic) return false;
+    const due = clock.allTimers.filter(({ dueAtMs }) => dueAtMs <= clock.elapsedMs + move.ms);
+    return due.length > 0 && due.every(({ isLockTimer }) => isLockTimer);
+  }
+
+  beginMove(move: Move): void {
+    this.#isAfterLockTick = this.isLockTick(move);
+    this.#progressBeforeMove = this.#countProgress();
+  }
+
+  #countProgress(): number {
+    return (
+      this.#sandbox.runtime.locks.grants.length + this.#actors.filter(({ isFinished }) => isFinished).length
+    );
+  }
+
   /** @param step undefined if the move wasn't a step */
   endMove(move: Move, step: Step | undefined): void {
     const { runtime } = this.#sandbox;
     const { locks } = runtime;
     this.#newHolder = undefined;
+    this.#isAfterLockTick &&= this.#countProgress() === this.#progressBeforeMove;
     if (this.#isPauseUnseen && move.kind !== 'lost lock') this.#trackPause(move, step);
     if (step === undefined || locks.losses.length === 0) return;
     const role = step.operations[0]?.lockRole;
@@ -122,6 +149,10 @@ export class LockFaults {
   reduce(moves: readonly Move[]): readonly Move[] {
     const { locks } = this.#sandbox.runtime;
     if (this.#isRedundant) return [pickDefaultMove(moves, undefined) ?? []].flat();
+    if (this.#isAfterLockTick && moves[0]?.kind === 'wait')
+      return moves.filter((move) =>
+        move.kind === 'start' ? move.afterMs !== undefined : move.kind !== 'lost lock',
+      );
     const findOperation = (move: Move): Operation | undefined =>
       move.kind === 'step' ? this.#actors[move.caller]?.readyOperations[move.operationIndex] : undefined;
     if (this.#isLossUntouched) {
@@ -136,8 +167,13 @@ export class LockFaults {
     if (!this.#isTakenOver || locks.hasObservers || this.#memoryModel === 'shared') return moves;
     const forced = moves.find((move) => {
       const actor = this.#actors[callerOfMove(move) ?? -1];
-      if (move.kind !== 'step' || actor?.pendingOperations.length !== 1) return false;
-      const role = findOperation(move)?.lockRole;
+      const operation = findOperation(move);
+      if (
+        !operation ||
+        !actor?.pendingOperations.every((each) => each === operation || isSameRelease(each, operation))
+      )
+        return false;
+      const role = operation.lockRole;
       return role === 'release' || (actor === this.#newHolder && role === undefined);
     });
     return forced === undefined ? moves : [forced];

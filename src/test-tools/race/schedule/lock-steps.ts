@@ -13,6 +13,7 @@ import {
   type ExploredLock,
   type ExploredRequest,
   LOCK_CALL_KEY,
+  LOST_LOCK_KEY,
   type LockCallObserver,
 } from '../../../base/debug/exploration.ts';
 import { RealWorld, type World } from '../../../base/world.ts';
@@ -65,6 +66,8 @@ export class LockSteps {
       return this.#observeCall();
     };
     patches.define(globalThis, LOCK_CALL_KEY, { value: observe });
+    const isLost = (value: string) => this.#runtime.locks.losses.some(({ lock }) => lock.value === value);
+    patches.define(globalThis, LOST_LOCK_KEY, { value: isLost });
     this.#interceptAcquisitions(patches);
   }
 

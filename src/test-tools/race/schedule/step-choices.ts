@@ -9,7 +9,7 @@
  * Two replies on one connection may also arrive in one packet. The promise callbacks of both then take turns, which only
  * matters to shared variables.
  */
-import type { Access, Actor, Operation } from '../runtime/actor.ts';
+import { type Access, type Actor, isSameRelease, type Operation } from '../runtime/actor.ts';
 import { connectionOf, type LateReplies, mayConflict } from '../runtime/late-replies.ts';
 import type { Move } from './move.ts';
 
@@ -39,7 +39,8 @@ export class StepChoices {
 
   /** Returns the steps without a fault. */
   listSteps(actor: Actor): readonly StepMove[] {
-    return actor.readyOperations.flatMap((operation, operationIndex): StepMove[] => {
+    return actor.readyOperations.flatMap((operation, operationIndex, ready): StepMove[] => {
+      if (ready.slice(0, operationIndex).some((each) => isSameRelease(each, operation))) return [];
       const step = { kind: 'step', caller: actor.index, operationIndex } as const;
       return [
         ...(this.#replies.isBehindLateReply(operation) ? [] : [step]),
@@ -112,7 +113,8 @@ export class StepChoices {
     // A job that reaches its worker late might as well have been fetched later.
     if (access === undefined || (operation.queueRole?.() && !this.#replies.isBehindLateReply(operation)))
       return false;
-    const isElsewhere = (other: Operation) => connectionOf(other) !== connectionOf(operation);
+    const isElsewhere = (other: Operation) =>
+      connectionOf(other) !== connectionOf(operation) && !isSameRelease(other, operation);
     // Without shared memory, a reply can only be overtaken by that of a request which the caller has sent with it.
     const mayOvertake = (other: Operation) => isElsewhere(other) && isOrdinaryRequest(other);
     if (this.#memoryModel === 'separate')

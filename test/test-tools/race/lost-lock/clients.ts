@@ -3,7 +3,7 @@ import { Redis } from 'ioredis';
 import { onTestFinished } from 'vitest';
 import { Engine } from '../../../../src/index.ts';
 
-export function connect(options: { readonly db?: number } = {}): Redis {
+export function connect(options: { readonly db?: number; readonly port?: number } = {}): Redis {
   const redis = new Redis({ ...new Engine().ioredis(), lazyConnect: true, ...options });
   onTestFinished(() => redis.disconnect());
   return redis;

@@ -1,6 +1,7 @@
 /** Every way to hold a lock can lose it, and waiting for one behaves as it does outside the explorer. */
 import type { Redis } from 'ioredis';
 import { describe, expect, it } from 'vitest';
+import { Engine } from '../../../../src/index.ts';
 import DropIn from '../../../../src/node-redlock.ts';
 import { type ExploreOptions, explore } from '../../../../src/race.ts';
 import { type Lock, type LockOptions, MemoryFence, Redlock } from '../../../../src/redlock.ts';
@@ -69,21 +70,48 @@ describe.each(Object.entries(DEPLOYMENTS))('with %s', (title, deploy) => {
 });
 
 it('finds that runOnce can repeat a job, and passes one that is idempotent', async () => {
-  const test = (job: (redis: Redis) => unknown) => {
-    const run = async (redis: Redis) =>
-      void (await new Redlock([redis]).runOnce('report', { periodMs: 60_000 }, () => job(redis)));
+  const redis = connect();
+  const locks = new Redlock([redis]);
+  const test = (job: Work) => {
+    const run = () => locks.runOnce('report', { periodMs: 60_000 }, job);
     return explore({
       clients: [run, run],
       ...LOST_LOCK,
-      finally: async (redis) => Number(await redis.get('reports')) <= 1,
+      finally: async () => Number(await redis.get('reports')) <= 1,
     });
   };
-  await expect(test((redis) => redis.incr('reports'))).rejects.toThrow('lost its lock on report');
-  expect((await test((redis) => redis.set('reports', 1))).summary).toBe('all orders');
+  await expect(test(() => redis.incr('reports'))).rejects.toThrow('lost its lock on report');
+  expect((await test(() => redis.set('reports', 1))).summary).toBe('all orders');
+});
+
+it("doesn't multiply its schedules by a lock's servers or timers", async () => {
+  const countSchedules = async (serverCount: number, sleepMs: number) => {
+    const servers = Array.from({ length: serverCount }, (_, at) => connect({ port: 7001 + at }));
+    const locks = new Redlock(servers);
+    const add = () => locks.using('it', () => sleep(sleepMs).then(() => servers[0]?.incr('total')));
+    const { tried, summary } = await explore({ clients: [add, add], ...LOST_LOCK });
+    expect(summary).toBe('all orders');
+    return tried;
+  };
+  const usual = await countSchedules(1, 5);
+  expect(await countSchedules(3, 3_000)).toBeLessThan(3 * usual);
+});
+
+it('replays a code from tidelock 0.11, in which each request of a lock is a step', async () => {
+  const add = (redis: Redis) => using({})(redis)(() => count(redis));
+  const report = await reportOf({
+    clients: [add, add],
+    faults: ['expiry'],
+    schedule: 'aaa-lock:{it} bbbbbaaa',
+  });
+  expect(report).toMatch(/^Race condition: total is 1/);
 });
 
 it('lets a writer in while a reader that has lost its lock is still reading', async () => {
-  const read = async (redis: Redis) => (await redis.get('total')) === (await redis.get('total'));
+  const read = async (redis: Redis) => {
+    const first = await redis.get('total');
+    return first === (await redis.get('total'));
+  };
   const clients = [
     (redis: Redis) => using({ shared: true })(redis)(() => read(redis)),
     (redis: Redis) => using({})(redis)(() => redis.incr('total')),
@@ -109,6 +137,12 @@ it("passes a MemoryFence that `setup` doesn't reset", async () => {
 
 it.each<readonly [string, Locker, number, string]>([
   ['no lock', () => (work) => work(), 2, 'no caller lost a lock'],
+  [
+    'a lock on an Engine',
+    () => (work) => new Redlock([new Engine()]).using('it', work),
+    1,
+    "isn't stored on the explorer's server",
+  ],
   ['one caller', using({}), 1, 'nobody took over a lock'],
   ['only readers', using({ shared: true }), 2, 'nobody took over a lock'],
   ['a permit for each caller', using({ permits: 2 }), 2, 'nobody took over a lock'],

@@ -8,6 +8,7 @@
  * Most simplifications are unsafe: try one in test/locks/redlock/fence/transaction/model.ts first.
  */
 import { createHash } from 'node:crypto';
+import { isLostInExploration } from '../../../../base/debug/exploration.ts';
 import { checkFunction } from '../../../../base/input/option-value.ts';
 import { warnOnce } from '../../../../base/input/warning.ts';
 import { findLockView, type LockView } from '../../hold/lock-view.ts';
@@ -115,7 +116,7 @@ export class TransactionFence<Tx, TxOptions = never> {
     if (found?.startsWith(holderId)) return { resource, name, entry: found };
 
     // If the lock is still held now, the mark that was there before can't be a later holder's.
-    if (!(await holder.confirm())) throw createStaleToken(holder, resource);
+    if (isLostInExploration(value) || !(await holder.confirm())) throw createStaleToken(holder, resource);
     const entry = await this.#table.write({ name, token, holderId, replaces: found });
     if (!entry?.startsWith(holderId)) throw createStaleToken(holder, resource);
     if (found !== undefined) warnOfForeignToken(this.#table.name, resource);
@@ -165,6 +166,7 @@ export class TransactionFence<Tx, TxOptions = never> {
 
   /** A replaced entry never returns. So if `query` still sees it, an outer transaction hid it, and starting over can't help. */
   async #explainRejection(holder: Holder, { resource, name, entry }: Mark): Promise<Error> {
+    if (isLostInExploration(holder.value)) return createStaleToken(holder, resource);
     const stored = await this.#table.read(name);
     if (stored === entry) return createOuterTransactionError();
     const detail = stored === undefined ? `its row in ${this.#table.name} has been deleted` : undefined;
