@@ -180,6 +180,6 @@ describe('in tests that use tidelock', () => {
       'locks/jest.config.cjs',
       "module.exports = require('tidelock/jest').withTidelock({ testRegex: 'jest.test.cjs$', transform: {} });",
     );
-    expect(await node(tool('jest/bin/jest.js'), '--config', config)).toMatch(/Tests: +1 passed, 1 total/);
+    expect(await node(tool('jest/bin/jest.js'), '--config', config)).toMatch(/Tests: +3 passed, 3 total/);
   });
 });

@@ -97,6 +97,30 @@ test('the race explorer finds a lost update only without the lock', async () => 
   assert.ok((await explore({ clients: [locked, locked], sharesMemory: false })).isComplete);
 });
 
+test('the race explorer takes a lock away, which only a fenced update survives', async (context) => {
+  const redis = new Redis('redis://127.0.0.1:3');
+  context.after(() => redis.disconnect());
+  const locks = new Redlock([redis]);
+  const fence = redisFence(redis);
+  const check = (write) => {
+    const deposit = (amount) => () =>
+      locks.using('account', async (lock) => {
+        await fence.enter(lock);
+        await write(lock, Number(await redis.get('balance')) + amount);
+      });
+    return explore({ clients: [deposit(1), deposit(10)], faults: ['lost lock'] });
+  };
+  await assert.rejects(
+    check((_, balance) => redis.set('balance', balance)),
+    /lost its lock on account/,
+  );
+  const set = "redis.call('SET', KEYS[1], ARGV[1])";
+  assert.match(
+    (await check((lock, balance) => fence.eval(lock, set, ['balance'], [balance]))).summary,
+    /^all orders/,
+  );
+});
+
 for (const [title, thrower, catcher] of [
   ["tidelock's classes match the errors of tidelock-redlock", [small, smallDropIn], [full, fullDropIn]],
   ["tidelock-redlock's classes match the errors of tidelock", [full, fullDropIn], [small, smallDropIn]],

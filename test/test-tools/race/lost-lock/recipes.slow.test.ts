@@ -1,0 +1,110 @@
+/**
+ * Each sample that promises correct data after a lost lock passes, as the manual prints it. If it enters late, it fails.
+ * No `setup` resets a fence's marks.
+ */
+import { randomUUID } from 'node:crypto';
+import { PGlite } from '@electric-sql/pglite';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
+import { type ExploreOptions, explore } from '../../../../src/race.ts';
+import * as redlock from '../../../../src/redlock.ts';
+import { compileSample } from '../../../docs/recipes/pod.ts';
+import { IS_SOAK } from '../../../support/effort.ts';
+import { readProjectFile } from '../../../support/project-files.ts';
+import { isInstalled, loadDriver, startMongoReplicaSet } from '../../../support/race/other-databases.ts';
+import { connect } from './clients.ts';
+
+const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
+const db = await PGlite.create();
+afterAll(() => db.close());
+
+/** Returns the part of a file that begins with `start`, up to the next `end`. */
+function readSample(path: string, start: string, end: string): string {
+  const text = readProjectFile(path);
+  expect(text).toContain(start);
+  const rest = text.slice(text.indexOf(start));
+  expect(rest).toContain(end);
+  return rest.slice(0, rest.indexOf(end));
+}
+
+interface Recipe extends Pick<ExploreOptions, 'setup'> {
+  /** Defines `call`, which two callers then run. If it has a parameter, each passes another number. */
+  readonly code: string;
+  readonly names?: Readonly<Record<string, unknown>>;
+}
+
+/** Swaps the line that enters the fence with the next one, which reads. */
+const LATE_ENTER = [/^(.*await (?:fence\.enter|enterFence)\(.*\n)(.*\n)/m, '$2$1'] as const;
+
+async function checkRecipe({ code, names, ...options }: Recipe): Promise<void> {
+  const run = async (source: string) => {
+    const redis = connect();
+    const all = { ...redlock, redis, locks: new redlock.Redlock([redis]), db, ...names };
+    const call = await new AsyncFunction(...Object.keys(all), compileSample(source))(...Object.values(all));
+    const clients = call.length > 0 ? [() => call(1), () => call(10)] : Array(2).fill(() => call());
+    return explore({ ...options, clients, faults: ['lost lock'], ...(!IS_SOAK && { sharesMemory: false }) });
+  };
+  expect((await run(code)).summary).toMatch(/^all orders/);
+  await expect(run(code.replace(...LATE_ENTER))).rejects.toThrow(/^Race condition: .*lost its lock/s);
+}
+
+it('the fencing guide protects data in Redis', () =>
+  checkRecipe({
+    code: `const fence = redisFence(redis);
+      const call = () => ${readSample('docs/locks/fencing.md', "locks.using('shoe'", 'console.log')}`,
+    setup: (redis) => redis.set('stock:{shoe}', 10),
+  }));
+
+it('the SQL recipe protects a transaction', async () => {
+  const read = (start: string, end: string) => readSample('docs/recipes/sql-row.md', start, end);
+  await db.exec(read('CREATE TABLE', '`'));
+  await checkRecipe({
+    code: `${read('const readTotal', 'const locks')}${read('const fence', 'await addShipping')}const call = addShipping;`,
+    names: { work: async () => 5 },
+    setup: () => db.exec('UPDATE orders SET total = 100; DELETE FROM shipments'),
+  });
+});
+
+it('SqlFence protects a row', async () => {
+  await db.exec(
+    'CREATE TABLE accounts (id INT, balance INT, fence BIGINT); INSERT INTO accounts VALUES (7, 0)',
+  );
+  await checkRecipe({
+    code: `const fence = new SqlFence(async (sql, values) => (await db.query(sql, values)).affectedRows, { placeholder: 'dollar' });
+      const row = { table: 'accounts', key: { id: 7 } };
+      const call = () => locks.using('account:7', async (lock) => {
+        await fence.enter(lock, row);
+        const { rows } = await db.query('SELECT balance FROM accounts');
+        await fence.update(lock, row, { balance: rows[0].balance + 1 });
+      });`,
+    setup: () => db.exec('UPDATE accounts SET balance = 0'),
+  });
+});
+
+it('the example service credits every top-up that it confirms', () =>
+  checkRecipe({
+    code: `${readSample('examples/24-service.ts', 'const fence', 'let isStopping')}
+      const call = async (id) => {
+        const [status, body] = await handle({ method: 'PUT', url: '/accounts/ada/top-ups/' + id });
+        return { status, body };
+      };`,
+    names: { work: async () => {}, console: { error: vi.fn() } },
+  }));
+
+// MongoDB can't say whether a write is blocked, so this search spends most of its time waiting.
+it.runIf(IS_SOAK && isInstalled('mongodb', 'mongod'))(
+  'the MongoDB recipe protects a transaction',
+  async () => {
+    const server = await startMongoReplicaSet();
+    const client = await loadDriver('mongodb').MongoClient.connect(server.url);
+    onTestFinished(() => client.close().finally(server.stop));
+    const wallets = await client.db().createCollection('wallets');
+    const ledger = await client.db().createCollection('ledger');
+    const read = (start: string) => readSample('docs/recipes/mongodb.md', start, '```');
+    await checkRecipe({
+      code: `${read('const DUPLICATE_KEY')}${read('function deposit')}const call = () => deposit(1);`,
+      names: { client, wallets, ledger, randomUUID: () => randomUUID() },
+      setup: () =>
+        Promise.all([ledger.deleteMany(), wallets.replaceOne({ _id: 7 }, { balance: 0 }, { upsert: true })]),
+    });
+  },
+);
