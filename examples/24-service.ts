@@ -5,6 +5,7 @@
  * Try: curl -X PUT localhost:3000/accounts/ada/top-ups/1
  */
 import { createServer, type IncomingMessage } from 'node:http';
+import { Server as TcpServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { Engine } from 'tidelock';
@@ -53,14 +54,9 @@ async function handle({ method, url = '' }: IncomingMessage): Promise<[status: n
   }
 }
 
-let isStopping = false;
 const server = createServer(async (request, response) => {
   const [status, body] = await handle(request);
-  // A keep-alive connection would keep sending requests to a pod that is stopping.
-  response.writeHead(status, {
-    'content-type': 'application/json',
-    ...(isStopping && { connection: 'close' }),
-  });
+  response.writeHead(status, { 'content-type': 'application/json' });
   response.end(JSON.stringify(body));
 });
 
@@ -73,19 +69,26 @@ const cron = setInterval(() => {
     .catch((error: unknown) => console.error('The report failed:', error));
 }, 60_000);
 
-process.on('SIGTERM', async () => {
-  if (isStopping) return;
+// A report that is already running has its lock, so the drain waits for it.
+const stopJobs = async () => clearInterval(cron);
+
+let isStopping = false;
+async function shutDown() {
+  if (isStopping) return; // npm forwards signals, so one can arrive twice
   isStopping = true;
   const deadline = Date.now() + 22_000;
   const remainingMs = () => Math.max(0, deadline - Date.now());
-  clearInterval(cron);
-  // Load balancers keep sending requests for a few seconds after SIGTERM.
-  await sleep(5_000);
-  // Finish the open requests first, because they may still need a lock.
-  await Promise.race([new Promise((resolve) => server.close(resolve)), sleep(remainingMs())]);
+  server.prependListener('request', (_, response) => response.setHeader('connection', 'close'));
+  // Kubernetes keeps sending requests for a few seconds after SIGTERM.
+  if (process.env.KUBERNETES_SERVICE_HOST) await sleep(5_000);
+  // server.close() would also drop keep-alive connections whose next request is on its way.
+  const closed = new Promise((resolve) => TcpServer.prototype.close.call(server, resolve));
+  setInterval(() => server.closeIdleConnections(), 1_000);
+  // Finish your own work first, because it may still need a lock.
+  await Promise.race([Promise.allSettled([closed, stopJobs()]), sleep(remainingMs())]);
   await locks.close({ drainMs: remainingMs(), timeoutMs: 5_000 });
-  // Work that has ignored its signal must not outlive its lock.
-  process.exit();
-});
+  process.exit(); // work that ignores its signal must not outlive its lock
+}
+process.on('SIGTERM', shutDown).on('SIGINT', shutDown);
 
 server.listen(Number(PORT), HOST, () => console.log('Listening on', server.address()));

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [tests, fuzzers, locks, storage, races, node, windows, clients]
+        group: [tests, fuzzers, locks, storage, races, node, windows, clients, hosts]
     container:
       image: node:24-bookworm
       # ci.yml explains these.

@@ -405,12 +405,13 @@ export class Redlock {
    * Your Redis clients stay open. If you call `close` inside a callback, it waits for all other callbacks, and the
    * shutdown completes when yours returns.
    *
+   * Call it again with a shorter `drainMs` or `timeoutMs` to hurry the shutdown.
+   *
    * @example
    * ```ts
-   * process.once('SIGTERM', async () => {
-   *   await locks.close({ drainMs: 20_000, timeoutMs: 5_000 });
-   *   process.exit();
-   * });
+   * // In your shutdown handler, after your requests and jobs have finished:
+   * await locks.close({ drainMs: 20_000, timeoutMs: 5_000 });
+   * process.exit();
    * ```
    */
   async close(options?: CloseOptions): Promise<void> {

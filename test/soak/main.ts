@@ -47,6 +47,7 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
       'chaos/main.ts',
       'every kind of lock on servers that are stalled, killed and wiped, with redlock 5 as a control',
     ],
+    hosts: ['hosts/main.ts', "the manual's shutdown and reload recipes under PM2, npm, tsx and Next.js"],
     memory: ['memory-main.ts', 'a server that is always at its maxmemory limit'],
     replies: [
       '../embedded/engine/large-reply/main.ts',

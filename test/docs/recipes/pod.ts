@@ -92,6 +92,8 @@ export class Pod {
     let handler: Handler;
     const server = {
       listen: () => {},
+      prependListener: () => {},
+      closeIdleConnections: () => {},
       close: (done: () => void) => void Promise.allSettled(this.#requests).then(done),
     };
     const createServer = (given: Handler) => {
@@ -118,9 +120,11 @@ export class Pod {
         tidelock: {},
         'tidelock/redlock': { ...redlock, Redlock: PodRedlock },
         'node:http': { createServer },
+        'node:net': { Server: { prototype: server } },
         'node:timers/promises': { setTimeout: (ms: number) => clock.sleep(ms) },
         ...modules,
       },
+      globalThis: {},
       process: this.#process,
       console: {
         log: () => {},

@@ -113,6 +113,16 @@ const RECIPES: Readonly<Record<string, Recipe>> = {
     },
     check: (deployment) => expect(lastResults(deployment)).toEqual([true, true, true, true, true]),
   },
+  'docs/recipes/nextjs.md': {
+    // Each call stands for a copy of the module. test/soak/hosts runs the whole page on Next.js.
+    build: ([sample = '']) => `${SHUTDOWN}
+      function load() {\n${sample}return locks; }
+      const locks = load();
+      const call = () => load().using('report', { waitMs: 20_000 }, ({ signal }) => work('report', signal));`,
+    workMs: 2_000,
+    isRequest: false,
+    check: (deployment) => expect(lastResults(deployment)).toEqual([5, 5, 5, 5, 5]),
+  },
   'docs/recipes/sql-row.md': {
     build: upTo('await addShipping', 'addShipping'),
     workMs: 2_000,
@@ -264,4 +274,10 @@ it('has a row for every recipe that uses locks', () => {
     readSamples(path).some((code) => code.includes("'tidelock/redlock'")),
   );
   expect(Object.keys(RECIPES)).toEqual(expect.arrayContaining(withLocks));
+});
+
+it('prints the same shutdown handler in the manual and in the complete service', () => {
+  expect(readProjectFile('examples/24-service.ts')).toContain(
+    SHUTDOWN.slice(SHUTDOWN.indexOf('let isStopping')),
+  );
 });

@@ -1,0 +1,73 @@
+/** The shutdown handler under programs that stop and restart a process. */
+import assert from 'node:assert/strict';
+import { readProjectFile } from '../../support/project-files.ts';
+import { type Project, readSample, readShutdownHandler, waitFor } from './project.ts';
+
+const SERVICE = readProjectFile('examples/24-service.ts');
+
+export async function checkPm2(project: Project): Promise<string> {
+  project.write('service.mjs', SERVICE);
+  const responses: string[] = [];
+  let isLoading = true;
+  const sendRequests = async (account: string) => {
+    for (let id = 1; isLoading; id++)
+      responses.push(await project.request('PUT', `/accounts/${account}/top-ups/${id}`));
+  };
+  try {
+    await project.run('pm2', 'start', 'service.mjs', '--instances', '2', '--kill-timeout', '30000');
+    await waitFor('the service', async () => (await project.request('GET', '/')).startsWith('404'));
+    const load = Promise.all([...'abcdefgh'].map(sendRequests));
+    for (let count = 0; count < 5; count++) await project.run('pm2', 'reload', 'service');
+    isLoading = false;
+    await load;
+  } finally {
+    isLoading = false;
+    await project.run('pm2', 'kill');
+  }
+  assert.deepEqual(
+    responses.filter((response) => !response.startsWith('200')),
+    [],
+  );
+  return `all ${responses.length} requests succeeded during 5 reloads`;
+}
+
+export async function checkNpm(project: Project): Promise<string> {
+  const handler = readShutdownHandler().replace('async () => {}', '() => job');
+  project.write('worker/package.json', '{ "scripts": { "start": "exec node main.mjs" } }');
+  project.write(
+    'worker/main.mjs',
+    `${readSample('docs/recipes/nextjs.md', '// locks.ts')}${handler}
+    const server = (await import('node:http')).createServer().listen(0, '127.0.0.1');
+    const job = locks.acquire('first').then(async (lock) => {
+      console.log('job started');
+      while (!isStopping) await sleep(10);
+      await sleep(300);
+      await locks.using('second', () => console.log('job finished'));
+      await lock.release();
+    });`,
+  );
+  for (let count = 0; count < 10; count++) {
+    const service = project.start('npm', 'start', '--prefix', 'worker');
+    await service.untilPrinted('job started');
+    await service.stop(count % 2 === 0 ? 'SIGTERM' : 'SIGINT');
+    assert.match(service.output, /job finished/);
+  }
+  return 'a job with two locks finished in 10 of 10 shutdowns';
+}
+
+export async function checkTsxWatch(project: Project): Promise<string> {
+  const save = (version: number) =>
+    project.write(
+      'watched.mjs',
+      `${SERVICE}process.on('exit', () => console.log('exit ${version}', isStopping));`,
+    );
+  save(1);
+  const service = project.start('tsx', 'watch', '--clear-screen=false', 'watched.mjs');
+  for (const version of [1, 2, 3]) {
+    await service.untilPrinted('Listening', version);
+    assert.match(await project.request('PUT', `/accounts/ada/top-ups/${version}`), /^200/);
+    save(version + 1);
+    await service.untilPrinted(`exit ${version} true`);
+  }
+  return 'the service exited by itself after each of 3 saves';
+}
