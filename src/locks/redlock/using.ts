@@ -77,9 +77,11 @@ export function runWhileHeld<T>(lock: Lock, world: World, callback: (lock: Lock)
     const forgetEnd = held.onEnd(() => {
       if (!held.isTransferred) timer = world.setTimer(giveUp, LOCK_LOSS_GRACE_MS, { keepsAlive: true });
     });
-    const stopWatching = () => {
+    const onFinished = () => {
       forgetEnd();
       timer?.cancel();
+      // The caller already gets an error, which one from its telemetry must not replace.
+      if (held.isAbandoned) lock.release().catch(() => {});
     };
     const onResult = (result: T) => {
       try {
@@ -88,13 +90,13 @@ export function runWhileHeld<T>(lock: Lock, world: World, callback: (lock: Lock)
       } catch (loss) {
         reject(loss);
       }
-      stopWatching();
+      onFinished();
     };
     const onError = (error: unknown) => {
       if (isGivenUp && held.lossError !== undefined) held.lossError.cause ??= error;
       else if (held.signal.aborted && !held.isTransferred) addCause(error, held.signal.reason);
       reject(error);
-      stopWatching();
+      onFinished();
     };
     callback(lock).then(onResult, onError);
   });

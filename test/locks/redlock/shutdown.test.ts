@@ -194,3 +194,31 @@ it.each<[CloseOptions, number, CloseOptions, number]>([
     expect([warnings.length, node.holder('job') !== null]).toEqual([1, first === DRAIN]);
   },
 );
+
+describe.each([1, 3])('after a drain on %i servers has timed out', (count) => {
+  it.each([
+    ['release()', 26_000],
+    ['a callback that returns', 25_500],
+    ['a callback that returns', 40_000],
+    ['a callback that throws', 40_000],
+  ])('%s after %i ms frees the lock, which stays until then', async (how, workMs) => {
+    captureWarnings('TIDELOCK_SHUTDOWN');
+    const { trueClock, pod, pause } = serviceFixture(count);
+    const locks = pod();
+    const options = { ttlMs: 3_600_000 };
+    const work = async () => {
+      await pause(workMs);
+      if (how === 'a callback that throws') throw new Error('failed');
+    };
+    if (how === 'release()')
+      void locks.acquire('job', options).then((lock) => work().then(() => lock.release()));
+    else void errorOf(locks.using('job', options, work));
+    await advanceTime(trueClock, 0);
+    void locks.close(DRAIN);
+    const rival = pod().acquire('job', { waitMs: 60_000 });
+    expect(await advanceUntilSettled(trueClock, rival, 250)).toMatchObject({
+      value: { isHeld: true },
+      tookMs: workMs,
+    });
+  });
+});
