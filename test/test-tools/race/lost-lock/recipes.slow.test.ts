@@ -91,9 +91,8 @@ it('the example service credits every top-up that it confirms', () =>
   }));
 
 // MongoDB can't say whether a write is blocked, so this search spends most of its time waiting.
-it.runIf(IS_SOAK && isInstalled('mongodb', 'mongod'))(
-  'the MongoDB recipe protects a transaction',
-  async () => {
+if (IS_SOAK)
+  it.runIf(isInstalled('mongodb', 'mongod'))('the MongoDB recipe protects a transaction', async () => {
     const server = await startMongoReplicaSet();
     const client = await loadDriver('mongodb').MongoClient.connect(server.url);
     onTestFinished(() => client.close().finally(server.stop));
@@ -106,5 +105,4 @@ it.runIf(IS_SOAK && isInstalled('mongodb', 'mongod'))(
       setup: () =>
         Promise.all([ledger.deleteMany(), wallets.replaceOne({ _id: 7 }, { balance: 0 }, { upsert: true })]),
     });
-  },
-);
+  });
