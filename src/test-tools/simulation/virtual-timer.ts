@@ -22,6 +22,7 @@ class VirtualTimeout {
   readonly #assignId: (timer: VirtualTimeout) => number;
   #timer: WorldTimer | undefined;
   #isReferenced = true;
+  #isCleared = false;
 
   constructor(world: World, fire: () => void, { delayMs, repeats, assignId }: TimeoutOptions) {
     this.#assignId = assignId;
@@ -43,13 +44,16 @@ class VirtualTimeout {
   }
 
   close(): this {
+    this.#isCleared = true;
     this.#timer?.cancel();
     this.#timer = undefined;
     return this;
   }
 
+  /** As in Node, this restarts a timer that has fired, but not one that was cleared. */
   refresh(): this {
-    this.close();
+    if (this.#isCleared) return this;
+    this.#timer?.cancel();
     this.#start();
     return this;
   }

@@ -79,6 +79,8 @@ describe('a simulated process', () => {
     "AbortSignal.timeout(10).addEventListener('abort', () => said.push(1))",
     'const t = setInterval(() => { said.push(1); clearInterval(t); }, 10)',
     'setTimeout(() => said.push(2), 5).refresh(); setTimeout(() => said.pop(), 6); setTimeout(() => said.push(1), 10)',
+    'const t = setTimeout(() => said.push(2), 5); clearTimeout(t); t.refresh(); setTimeout(() => said.push(1), 10)',
+    'let n = 0; const t = setTimeout(() => (n++ ? said.push(1) : t.refresh()), 5)',
   ])('fires timers by its simulated clock: %s', async (statement) => {
     const world = new ManualWorld();
     const said = run<number[]>(`const said = module.exports = []; ${statement}`, world);
