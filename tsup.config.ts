@@ -30,17 +30,20 @@ export const CALLED = {
   // Not exported: `withTidelock` gives Jest its path.
   'jest-transformer': 'src/jest-transformer.ts',
 };
-/** Not exported, and not for bundles: `withTidelock` gives Jest the paths of the first three. The setup loads the last. */
+/** Not exported, and not for bundles: `withTidelock` gives Jest the paths of the first five. The setup loads the last. */
 export const JEST_FILES = {
   'jest-fetch': 'src/test-tools/testing/runner/jest-fetch.ts',
+  'jest-opt-out': 'src/test-tools/testing/runner/jest-opt-out.ts',
+  'jest-process': 'src/test-tools/testing/runner/jest-process.ts',
   'jest-runtime': 'src/test-tools/testing/runner/jest-runtime.ts',
   'jest-setup': 'src/test-tools/testing/jest-setup.ts',
   'jest-worker': 'src/test-tools/testing/jest-worker.ts',
 };
-/** Not exported, and not for bundles: `tidelock/lua-loader` and `--redirect` give Node their paths. */
+/** Not exported, and not for bundles: `tidelock/lua-loader`, `--redirect` and the Vitest plugin give Node their paths. */
 export const HOOK_FILES = {
   'lua-loader-hooks': 'src/script-tools/script-module/lua-loader-hooks.ts',
   preload: 'src/test-tools/testing/runner/preload.ts',
+  'vitest-worker': 'src/test-tools/testing/runner/vitest-worker.ts',
 };
 /** Only ES modules, and not for bundles. */
 export const PROGRAMS = { vitest: 'src/vitest.ts', cli: 'src/cli/main.ts' };

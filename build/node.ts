@@ -166,7 +166,7 @@ function defaultExportHint(name: string): string {
 }
 
 /** Entry points that are loaded in every new test process, and so enable the code cache. */
-const TEST_ENTRIES = new Set(['register', 'jest', 'jest-worker']);
+const TEST_ENTRIES = new Set(['register', 'jest', 'jest-process', 'jest-worker', 'vitest-worker']);
 
 /**
  * Writes the ESM and CommonJS files of an entry point. For entries in CALLED, `require` returns the default export
@@ -208,7 +208,8 @@ mkdirSync(join(OUT_DIRECTORY, 'part'), { recursive: true });
 writeChunks();
 if (CUSTOM_OUT_DIRECTORY === undefined) await writeLockScripts();
 for (const name of Object.keys({ ...ENTRIES, ...CALLED, ...JEST_FILES, ...HOOK_FILES })) writeEntry(name);
-// The Vitest plugin's setup file has its own name, so that the plugin can remove it without touching the user's.
+// The setup files that we add have their own names, so that we can remove them without touching the user's.
+cpSync(join(OUT_DIRECTORY, 'register.cjs'), join(OUT_DIRECTORY, 'jest-register.cjs'));
 writeFileSync(join(OUT_DIRECTORY, 'vitest-register.js'), 'import"./register.js";\n');
 /**
  * Turns off inlining for `tidelock lint`, which saves a sixth of its time on two cores: it finishes before optimised

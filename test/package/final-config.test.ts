@@ -1,9 +1,8 @@
 /** `withTidelock` and the Vitest plugin only add their entries, and other settings can't expose the real server. */
-import { mkdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/index.ts';
-import { APP, run, tool, write } from './run.ts';
+import { APP, run, tool, writeProject } from './run.ts';
 
 const real = new Engine();
 const { port } = await real.listen();
@@ -16,16 +15,6 @@ const FLUSH = `async () => { const redis = new (require('ioredis'))(${port}, '12
 const TEST = `test('flushes', ${FLUSH}, 120_000);`;
 const listNotices = (output: string) =>
   output.match(/(?<=^tidelock ).*(?=, so that .*redirect: false)/gm) ?? [];
-
-/** Writes a project into a hidden directory, which the runners of other tests skip. Returns its path. */
-function writeProject(title: string, files: Readonly<Record<string, string>>): string {
-  const root = `.final-${title.replace(/\W+/g, '-')}`;
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(APP, root, name)), { recursive: true });
-    write(`${root}/${name}`, text);
-  }
-  return join(APP, root);
-}
 
 describe('Jest', () => {
   const head = "const { withTidelock } = require('tidelock/jest'); module.exports =";

@@ -1,7 +1,7 @@
 /** Runs user programs in the directories where install.ts has installed the package. */
 import { execFile } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { inject } from 'vitest';
 import { NPM_CERTIFICATES } from '../support/environment.ts';
@@ -22,6 +22,16 @@ export const tool = (name: string): string => join(APP, 'node_modules', name);
 export function write(name: string, text: string): string {
   writeFileSync(join(APP, name), text);
   return name;
+}
+
+/** Writes a project into a hidden directory, which the runners of other tests skip. Returns its path. */
+export function writeProject(title: string, files: Readonly<Record<string, string>>): string {
+  const root = `.project-${title.replace(/\W+/g, '-')}`;
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(APP, root, name)), { recursive: true });
+    write(`${root}/${name}`, text);
+  }
+  return join(APP, root);
 }
 
 /** Makes a program import its locks from tidelock-redlock. */

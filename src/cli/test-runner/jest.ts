@@ -3,10 +3,12 @@ import { warnOfNonBooleans } from '../../base/input/option-value.ts';
 import { addLuaCoverage } from '../../script-tools/coverage/jest-coverage.ts';
 import { addLuaImports } from '../../script-tools/script-module/jest-config.ts';
 import { checkImportOptions, type LuaTestOptions } from '../../script-tools/script-module/lua-options.ts';
+import { oncePerProcess } from '../../test-tools/intercept/base/realm.ts';
 import { servers } from '../../test-tools/testing/global-servers.ts';
 import { redirectRunner } from '../../test-tools/testing/redirect.ts';
 import { setUp, setUpBeforeJest30 } from '../../test-tools/testing/runner/jest-hooks.ts';
-import { addRedirect, removeRuntime } from '../../test-tools/testing/runner/jest-redirect.ts';
+import { addRedirect, findChoice, removeRedirect } from '../../test-tools/testing/runner/jest-redirect.ts';
+import { coverJestRun, rootChoices } from '../../test-tools/testing/runner/jest-run.ts';
 import { warnIfUnused } from '../../test-tools/testing/runner/jest-unused.ts';
 import { resolveTidelockFile } from '../../test-tools/testing/runner-config.ts';
 import { getTestEngine } from '../../test-tools/testing/setup.ts';
@@ -33,10 +35,14 @@ import {
 export const engine = getTestEngine(servers);
 export { servers };
 
+/** The projects that only have their root's `redirect` option, which changes if that root is wrapped again. */
+const inheritingProjects = oncePerProcess('inheriting Jest projects', () => new WeakSet<JestConfig>());
+
 /** Options of {@link withTidelock}. */
 export interface JestOptions extends LuaTestOptions {
   /**
-   * Whether Redis clients connect to embedded servers instead of real ones.
+   * Whether Redis clients connect to embedded servers instead of real ones. A project's own call to `withTidelock` overrides
+   * that of its root configuration, its preset, or a configuration that it spreads.
    *
    * @defaultValue `true`
    */
@@ -73,15 +79,24 @@ export function withTidelock<Config extends object>(
   warnOfNonBooleans({ redirect, shareCode, luaCoverage });
   const directories = listConfigDirectories(withTidelock);
   const transformer = resolveTidelockFile('jest-transformer.cjs');
-  const extend = (given: JestConfig): JestConfig => {
+  const extend = (given: JestConfig, isProject = false): JestConfig => {
     const location = locateProject(given, directories);
-    const own: JestConfig = redirect ? addRedirect(given, location.preset, shareCode) : removeRuntime(given);
-    return given.projects?.length
-      ? { ...own, projects: given.projects.map(extendProject) }
-      : addLuaImports(own, { ...location, transformer }, importOptions);
+    const { preset } = location;
+    const choice =
+      isProject && !inheritingProjects.has(given) ? (findChoice(given) ?? findChoice(preset)) : undefined;
+    const own: JestConfig =
+      (choice ?? redirect) ? addRedirect(given, preset, shareCode) : removeRedirect(given, preset);
+    if (given.projects?.length) {
+      const projects = given.projects.map(extendProject);
+      rootChoices.add(redirect);
+      return { ...own, projects };
+    }
+    const result = addLuaImports(own, { ...location, transformer }, importOptions);
+    if (isProject && choice === undefined) inheritingProjects.add(result);
+    return result;
   };
   const extendProject = (project: string | JestConfig): string | JestConfig => {
-    if (typeof project !== 'string') return extend(checkInlineProject(project));
+    if (typeof project !== 'string') return extend(checkInlineProject(project), true);
     if (!redirect) return project;
     throw new TypeError(
       `withTidelock() can't change the Jest project '${project}', so its clients would connect to real servers. ` +
@@ -96,7 +111,10 @@ export function withTidelock<Config extends object>(
   // A function that is spread into another configuration is never called.
   warnIfUnused(redirect, false);
   // Jest runs `globalSetup` and `globalTeardown` in the process that loads its configuration.
-  if (redirect) redirectRunner(process.env);
+  if (redirect) {
+    redirectRunner(process.env);
+    coverJestRun();
+  }
   return extended as Config;
 }
 

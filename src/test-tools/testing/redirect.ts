@@ -1,11 +1,13 @@
 /** Turns on the hooks that connect every Redis client in the current realm to the embedded servers. */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { SERVERS_KEY } from '../../base/clock/test-servers.ts';
 import { usesUpstash } from '../../embedded/upstash/environment.ts';
-import { oncePerProcess } from '../intercept/base/realm.ts';
+import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
 import {
   findRegistration,
   type Registration,
+  registerFallback,
   registerRealm,
   registerRunner,
 } from '../intercept/base/registration.ts';
@@ -31,6 +33,11 @@ export function isRedirected(): boolean {
   return REDIRECTED_FLAG_KEY in servers;
 }
 
+/** Whether clients have been redirected outside the sandboxes, where a test environment loads its libraries. */
+export function isMainRealmRedirected(): boolean {
+  return REDIRECTED_FLAG_KEY in Object(Reflect.get(mainGlobal, SERVERS_KEY));
+}
+
 /** @param prepareThread prepares for a new worker thread, and returns the file that it must preload */
 export function redirectClients(environment: NodeJS.ProcessEnv, prepareThread: () => string): void {
   joinRun(environment);
@@ -46,13 +53,57 @@ export function redirectRunner(environment: NodeJS.ProcessEnv): void {
   joinRun(environment);
   environment.TIDELOCK_RUN = findRunDirectory() ?? startRun();
   const before = { ...environment };
+  hookRunner(environment, { patchesLibraries: true, sharesOwnServers: true });
+  for (const [name, value = ''] of Object.entries(environment))
+    if ((before[name] ?? '') !== value) runnerVariables.set(name, value);
+}
+
+/**
+ * Redirects the clients that a Jest worker opens outside its sandboxes, such as those of a custom environment. Libraries stay
+ * as they are, so that each connection goes to the servers of the test file that is running, if there is one.
+ */
+export function redirectJestWorker(environment: NodeJS.ProcessEnv): void {
+  if (isRedirected()) return;
+  joinRun(environment);
+  hookRunner(environment, { patchesLibraries: false, sharesOwnServers: false });
+}
+
+/** Redirects a whole Vitest worker. That includes the sandboxes of VM pools, which load snapshot serializers before any setup file. */
+export function redirectVitestWorker(environment: NodeJS.ProcessEnv): void {
+  if (isRedirected()) return;
+  joinRun(environment);
+  registerFallback(hookRunner(environment, { patchesLibraries: true, sharesOwnServers: false }));
+}
+
+function hookRunner(
+  environment: NodeJS.ProcessEnv,
+  {
+    patchesLibraries,
+    sharesOwnServers,
+  }: { readonly patchesLibraries: boolean; readonly sharesOwnServers: boolean },
+): Registration {
   // Jest's sandboxes inherit this realm's `fetch`, even those of a project that doesn't use tidelock.
   const covers = (init: unknown): boolean => findRegistration(init) !== undefined;
   const isExempt = (): boolean => exemption.getStore() === true;
-  const hooks = hookClients(environment, () => (isExempt() ? undefined : servers.router), covers);
-  registerRunner({ ...hooks, hasEnded: isExempt, prepareThread: undefined, sharesOwnServers: true });
-  for (const [name, value = ''] of Object.entries(environment))
-    if ((before[name] ?? '') !== value) runnerVariables.set(name, value);
+  const findRouter = () => (patchesLibraries && !isExempt() ? servers.router : undefined);
+  const hooks = hookClients(environment, findRouter, covers);
+  const registration = { ...hooks, hasEnded: isExempt, prepareThread: undefined, sharesOwnServers };
+  registerRunner(registration);
+  return registration;
+}
+
+/** Removes the {@link runnerVariables} that still have their placeholder values. */
+export function unsetRunnerVariables(environment: NodeJS.ProcessEnv): void {
+  for (const [name, value] of runnerVariables) if (environment[name] === value) delete environment[name];
+}
+
+export function restoreRunnerVariables(environment: NodeJS.ProcessEnv): void {
+  for (const [name, value] of runnerVariables) environment[name] ||= value;
+}
+
+/** Like {@link withoutRunnerRedirect}, for the rest of the asynchronous function that is running. */
+export function leaveRunnerRedirect(): void {
+  exemption.enterWith(true);
 }
 
 /** Runs a callback whose clients {@link redirectRunner} leaves alone, including those that it creates later. */

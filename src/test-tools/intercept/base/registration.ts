@@ -23,7 +23,7 @@ interface Registrations {
   latest?: Registration;
   /** The registration for a test runner's own code, such as `globalSetup`. It doesn't apply to test sandboxes. */
   runner?: Registration;
-  /** The registration of `--redirect`, which applies wherever no other does. */
+  /** The registration of `--redirect` or of a Vitest worker, which applies wherever no other does. */
   fallback?: Registration;
   exclusive?: ExclusiveRouter | undefined;
 }

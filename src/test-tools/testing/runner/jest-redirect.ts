@@ -1,4 +1,7 @@
-/** Adds the setup files that redirect Redis clients to a Jest project, and the runtime that keeps them there. */
+/**
+ * Records in a Jest project whether its Redis clients are redirected. The choice is its `runtime`, which survives spreading
+ * and presets, and which adds or removes our setup files in the final configuration.
+ */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { tryOrUndefined } from '../../../base/error.ts';
@@ -11,8 +14,17 @@ export interface JestProject {
   readonly runtime?: string;
 }
 
-/** Maps each runtime that tidelock has configured to the user's own that it wraps, if any. */
-const userRuntimes = oncePerProcess('jest runtimes', () => new Map<string | undefined, string | undefined>());
+export interface RuntimeChoice {
+  readonly redirect: boolean;
+  /** The user's own runtime, which ours wraps. */
+  readonly userRuntime: string | undefined;
+}
+
+/** The runtimes that tidelock has configured, by path. */
+export const runtimeChoices = oncePerProcess(
+  'jest runtime choices',
+  () => new Map<string | undefined, RuntimeChoice>(),
+);
 
 /** @param shareCode whether the test files of a worker share the engine's code */
 export function addRedirect(
@@ -20,31 +32,49 @@ export function addRedirect(
   preset: JestProject | undefined,
   shareCode: boolean,
 ): JestProject {
-  const registering = prependFile(resolveTidelockFile('register.cjs'), config.setupFiles);
+  const registering = prependFile(resolveTidelockFile('jest-register.cjs'), config.setupFiles);
   return {
     ...config,
     setupFiles: shareCode ? prependFile(resolveTidelockFile('jest-setup.cjs'), registering) : registering,
-    runtime: chooseRuntime(config.runtime ?? preset?.runtime),
+    runtime: chooseRuntime(config.runtime ?? preset?.runtime, true),
   };
 }
 
-/** Lets a project that spreads a redirected configuration choose its own setup files. */
-export function removeRuntime(config: JestProject): JestProject {
-  const { runtime, ...others } = config;
-  if (!userRuntimes.has(runtime)) return config;
-  const original = userRuntimes.get(runtime);
-  return original === undefined ? others : { ...others, runtime: original };
+export function removeRedirect(config: JestProject, preset: JestProject | undefined): JestProject {
+  return {
+    ...config,
+    ...(config.setupFiles && { setupFiles: withoutOwnSetupFiles(config.setupFiles) }),
+    runtime: chooseRuntime(config.runtime ?? preset?.runtime, false),
+  };
 }
 
-export function isRedirectedProject({ runtime, setupFiles = [] }: JestProject): boolean {
-  return userRuntimes.has(runtime) || setupFiles.includes(resolveTidelockFile('register.cjs'));
+/** Keeps a `tidelock/register` that the user has listed. */
+export function withoutOwnSetupFiles(files: readonly string[]): string[] {
+  const own = ['jest-setup.cjs', 'jest-register.cjs'].map(resolveTidelockFile);
+  return files.filter((file) => !own.includes(file));
 }
 
-function chooseRuntime(given: string | undefined): string {
-  if (given && userRuntimes.has(given)) return given;
-  const own = resolveTidelockFile('jest-runtime.cjs');
-  const chosen = given ? writeWrapper(own, given) : own;
-  userRuntimes.set(chosen, given);
+/** Returns the `redirect` option of the call to `withTidelock` that a project or preset comes from, if any. */
+export function findChoice(project: JestProject = {}): boolean | undefined {
+  if (hasOptedOut(project)) return false;
+  return project.setupFiles?.includes(resolveTidelockFile('jest-register.cjs')) || undefined;
+}
+
+export function hasOptedOut({ runtime }: JestProject): boolean {
+  return runtimeChoices.get(runtime)?.redirect === false;
+}
+
+export function isRedirectedProject(project: JestProject): boolean {
+  if (project.setupFiles?.includes(resolveTidelockFile('register.cjs'))) return true;
+  return findChoice(project) ?? runtimeChoices.has(project.runtime);
+}
+
+function chooseRuntime(given: string | undefined, redirect: boolean): string {
+  const { userRuntime } = runtimeChoices.get(given) ?? { userRuntime: given };
+  const own = resolveTidelockFile(redirect ? 'jest-runtime.cjs' : 'jest-opt-out.cjs');
+  const chosen = userRuntime ? writeWrapper(own, userRuntime) : own;
+  // Other projects may share a runtime that couldn't be wrapped, so it doesn't record a choice.
+  if (chosen !== userRuntime) runtimeChoices.set(chosen, { redirect, userRuntime });
   return chosen;
 }
 

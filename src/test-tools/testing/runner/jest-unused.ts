@@ -1,11 +1,6 @@
-/**
- * Warns of Jest projects that `withTidelock` was meant to redirect but doesn't, as in `{ ...withTidelock(config), projects }`.
- * No hook of that configuration runs then, so this observes a method that Jest calls for each project.
- */
-import { realpathSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { tryOrUndefined } from '../../../base/error.ts';
+/** Warns of Jest projects that `withTidelock` was meant to redirect but doesn't, as in `{ ...withTidelock(config), projects }`. */
 import { oncePerProcess } from '../../intercept/base/realm.ts';
+import { observeProjects } from './jest-projects.ts';
 import { isRedirectedProject, type JestProject } from './jest-redirect.ts';
 
 const PROJECT_FILTER_PATTERN = /^--(select|ignore)-?projects/i;
@@ -18,11 +13,7 @@ const PROJECT_FILTER_PATTERN = /^--(select|ignore)-?projects/i;
 export function warnIfUnused(redirect: boolean, hasProjects: boolean): void {
   const state = oncePerProcess('unused Jest configuration', () => {
     const state = { shouldWarn: true, coversRun: false };
-    const projects: JestProject[] = [];
-    observeProjects(async (project) => {
-      projects.push(project);
-      // Jest passes all projects synchronously.
-      await undefined;
+    observeProjects((projects) => {
       if (state.shouldWarn) checkProjects(projects, state.coversRun);
       state.shouldWarn = false;
     });
@@ -40,17 +31,4 @@ function checkProjects(projects: readonly JestProject[], coversRun: boolean): vo
       `withTidelock() doesn't apply to ${missed} of Jest's projects, whose clients connect to real servers. ` +
         'Wrap the final configuration, with its projects. To keep the real servers, wrap those projects with { redirect: false }.',
     );
-}
-
-function observeProjects(listener: (project: JestProject) => Promise<void>): void {
-  const Runtime = tryOrUndefined(() => {
-    const core = createRequire(realpathSync(process.argv[1] ?? '')).resolve('@jest/core');
-    return createRequire(core)('jest-runtime').default;
-  });
-  const createHasteMap = Runtime?.createHasteMap;
-  if (typeof createHasteMap !== 'function') return;
-  Runtime.createHasteMap = (project: JestProject, ...others: unknown[]) => {
-    void listener(project);
-    return createHasteMap.call(Runtime, project, ...others);
-  };
 }

@@ -3,7 +3,12 @@
  * configuration that lists it, and the root configuration covers every project that doesn't opt out.
  */
 import { relative } from 'node:path';
-import { redirectRunner, runnerVariables, withoutRunnerRedirect } from '../redirect.ts';
+import {
+  redirectRunner,
+  restoreRunnerVariables,
+  unsetRunnerVariables,
+  withoutRunnerRedirect,
+} from '../redirect.ts';
 import { announceOverride, hasVitestWorkspace, prependFile, resolveTidelockFile } from '../runner-config.ts';
 import { onceProjectsExist } from './vitest-nested.ts';
 
@@ -11,6 +16,7 @@ const REDIRECT_PLUGIN = 'tidelock:redirect';
 const OPT_OUT_PLUGIN = 'tidelock:no-redirect';
 /** Vitest's own pools, past and present. A custom pool, such as Cloudflare's, may run tests outside Node. */
 const NODE_POOLS = ['forks', 'threads', 'vmForks', 'vmThreads', 'child_process', 'experimentalVmThreads'];
+const BUILT_IN_ENVIRONMENTS = ['node', 'jsdom', 'happy-dom', 'edge-runtime'];
 /** Private methods of a project in Vitest 3.1 to 5. Without them, its global setup stays redirected. */
 const GLOBAL_SETUP_METHODS = ['_initializeGlobalSetup', '_teardownGlobalSetup'];
 /** The entry of Vite's `env` through which nested projects inherit the name of their parent's plugin. */
@@ -18,7 +24,14 @@ const PARENT_PLUGIN_KEY = '__TIDELOCK_PARENT_PLUGIN__';
 
 type Plugin = { readonly name: string } & Record<string, unknown>;
 
-interface TestConfig {
+interface WorkerOptions {
+  execArgv?: readonly string[];
+}
+
+interface TestConfig extends WorkerOptions {
+  /** Before Vitest 4. Only the root's are used. */
+  poolOptions?: Record<string, WorkerOptions>;
+  readonly environment?: string;
   setupFiles?: string | string[];
   globalSetup?: string | string[];
   readonly sequence?: { setupFiles?: string };
@@ -150,10 +163,34 @@ function enforceSetupFiles(project: Project, vitest: Vitest): void {
 /** Adds or removes the plugin's own setup file. A `tidelock/register` that the user has listed stays. */
 function updateSetupFiles(config: TestConfig, isRedirected: boolean): void {
   const file = resolveTidelockFile('vitest-register.js');
-  const { pool = 'forks', browser } = config;
   const files = prependFile(file, config.setupFiles);
-  const runsInNode = !browser?.enabled && NODE_POOLS.some((name) => name === pool);
-  config.setupFiles = isRedirected && runsInNode ? files : files.slice(1);
+  config.setupFiles = isRedirected && runsInNode(config) ? files : files.slice(1);
+}
+
+function runsInNode({ pool = 'forks', browser }: TestConfig): boolean {
+  return !browser?.enabled && NODE_POOLS.some((name) => name === pool);
+}
+
+/** Redirects the workers of the covered projects from their start. Before Vitest 4, all projects share their workers' flags. */
+function preloadInWorkers(vitest: Vitest): void {
+  const inNode = vitest.projects.filter(({ config }) => runsInNode(config));
+  const covered = inNode.filter((project) => isCovered(project, vitest)).map(({ config }) => config);
+  if (Number.parseInt(vitest.version ?? '', 10) >= 4) for (const config of covered) addPreload(config);
+  else if (covered.length === inNode.length) addPreloadToPools(vitest.config);
+  else if (covered.some(({ environment = 'node' }) => !BUILT_IN_ENVIRONMENTS.includes(environment)))
+    process.emitWarning(
+      "Redis clients in a custom test environment connect to real servers, because Vitest 3 shares its workers with projects that aren't redirected. " +
+        'Run those projects separately with --project, or upgrade to Vitest 4.',
+    );
+}
+
+function addPreloadToPools(root: TestConfig = {}): void {
+  root.poolOptions ??= {};
+  for (const pool of NODE_POOLS) addPreload((root.poolOptions[pool] ??= {}));
+}
+
+function addPreload(options: WorkerOptions): void {
+  options.execArgv = prependFile(`--require=${resolveTidelockFile('vitest-worker.cjs')}`, options.execArgv);
 }
 
 /**
@@ -163,11 +200,9 @@ function updateSetupFiles(config: TestConfig, isRedirected: boolean): void {
 function isolateGlobalSetups({ vitest }: { readonly vitest: Vitest }): void {
   const projects = [...new Set([vitest._ensureRootProject?.() ?? [], vitest.projects].flat())];
   if (projects.every((project) => isCovered(project, vitest))) return;
-  const unset = (): void => {
-    for (const [name, value] of runnerVariables) if (process.env[name] === value) delete process.env[name];
-  };
+  const unset = (): void => unsetRunnerVariables(process.env);
   const withVariables = (run: () => Promise<unknown>): Promise<unknown> => {
-    for (const [name, value] of runnerVariables) process.env[name] ||= value;
+    restoreRunnerVariables(process.env);
     return run().finally(unset);
   };
   unset();
@@ -184,8 +219,11 @@ function isolateGlobalSetups({ vitest }: { readonly vitest: Vitest }): void {
  * but its global setup always runs, and can reach them all. By then, other plugins have chosen their pools. @internal
  */
 export function setup({ vitest, config: root }: SetupContext = {}): void {
-  if (vitest !== undefined) for (const project of vitest.projects) enforceSetupFiles(project, vitest);
-  else if (hasVitestWorkspace(root))
+  if (vitest !== undefined) {
+    for (const project of vitest.projects) enforceSetupFiles(project, vitest);
+    preloadInWorkers(vitest);
+  } else if (!hasVitestWorkspace(root)) addPreloadToPools(root);
+  else
     process.emitWarning(
       'tidelock needs Vitest 3 or later to redirect the projects of a workspace. ' +
         "Add the plugin to each project's own configuration, or its clients connect to real servers.",
@@ -195,5 +233,5 @@ export function setup({ vitest, config: root }: SetupContext = {}): void {
 /** The argument of a global setup. Vitest 1 and 2 only pass `config`, and earlier versions nothing. */
 interface SetupContext {
   readonly vitest?: Vitest;
-  readonly config?: { readonly root?: string; readonly workspace?: unknown };
+  readonly config?: TestConfig & { readonly root?: string; readonly workspace?: unknown };
 }
