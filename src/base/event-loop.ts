@@ -79,6 +79,8 @@ export class KeepAlive {
 
   setEnabled(isOn: boolean): void {
     if (isOn === this.#isOn) return;
+    // Bun's fake timers also capture the real functions, and running all timers would never finish an interval.
+    if (isOn && Reflect.get(realSetTimeout, 'clock') === true) return;
     this.#isOn = isOn;
     if (!isOn) this.#interval?.unref();
     else if (this.#interval === undefined) this.#interval = realSetInterval(() => {}, MAX_INTERVAL_MS);

@@ -38,6 +38,10 @@ const OTHERS = [
   'eslint@9',
   'mock-fs@5',
   'sinon@21',
+  'mocha@11',
+  'jasmine@5',
+  'ava@6',
+  '@japa/runner@4',
 ];
 
 export default async function install(project: TestProject): Promise<() => Promise<void>> {

@@ -539,7 +539,10 @@ export class Servers {
   }
 
   #createEngine(settings: ServerSettings): Engine {
-    this.#world ??= new TestWorld(this.#realm, () => this.#knownConfig?.clock === 'real');
+    this.#world ??= new TestWorld(this.#realm, {
+      usesRealTime: () => this.#knownConfig?.clock === 'real',
+      hasExpiryListener: () => [...this.#engines.values()].some(hasExpiryListener),
+    });
     return new Engine({ world: this.#world, ...this.#optionsFor(settings) });
   }
 
@@ -553,6 +556,15 @@ export class Servers {
     this.#emptySnapshots.set(engine, engine.snapshot());
     return engine;
   }
+}
+
+/** Whether a client may be told of expired keys, by a keyspace notification or an invalidation. */
+function hasExpiryListener(engine: Engine): boolean {
+  const { config, pubsub, clients } = engine.core;
+  return (
+    (pubsub.hasSubscribers && /[Ax]/.test(config['notify-keyspace-events'])) ||
+    [...clients.sessions.values()].some(({ tracking }) => tracking !== undefined)
+  );
 }
 
 /** Creates the servers for a realm's tests. Under Jest, they are released when the test file has finished. */

@@ -5,7 +5,8 @@
 import { createRequire } from 'node:module';
 import nodeTimers from 'node:timers';
 import { promisify } from 'node:util';
-import { realSetTimeout } from '../../../base/event-loop.ts';
+import { tryOrUndefined } from '../../../base/error.ts';
+import { realClearTimeout, realSetTimeout } from '../../../base/event-loop.ts';
 import { legacyTimersByGlobal, type TestRealm } from '../../intercept/base/test-realm.ts';
 
 export interface FakeTimers {
@@ -13,6 +14,8 @@ export interface FakeTimers {
   readonly identity: object;
   /** The object whose methods, such as `tick`, advance the time. */
   readonly controls?: object | undefined;
+  /** Set in Bun, which fakes timers inside the runtime. No real timer can be set until they are removed. */
+  readonly isNative?: true;
   readonly timers: {
     setTimeout(callback: () => void, delayMs: number): unknown;
     clearTimeout(handle: never): void;
@@ -32,6 +35,15 @@ interface Jasmine {
   isSpy?(value: unknown): boolean;
 }
 
+/** The `jest` and `vi` objects of Bun, which both control its fake timers. Empty in other runtimes. */
+export const bunControls: readonly { isFakeTimers?(): boolean }[] = findBunControls();
+
+function findBunControls(): readonly object[] {
+  if (!('bun' in process.versions)) return [];
+  const { jest, vi } = tryOrUndefined(() => createRequire(import.meta.url)('bun:test')) ?? {};
+  return [jest, vi].filter(Boolean);
+}
+
 /** Each fake refers to its clock, but a spy on top of it hides that. So look at several. */
 const FAKED_GLOBALS = ['setTimeout', 'clearTimeout', 'clearInterval', 'Date'] as const;
 
@@ -48,6 +60,12 @@ export function findFakeTimers(realm: TestRealm): FakeTimers | undefined {
   const { setTimeout, clearTimeout } = realm.global;
   const clock = findSinonClock(realm, 'setTimeout');
   if (clock !== undefined) return { identity: clock, controls: clock, timers: clock };
+  if (bunControls[0]?.isFakeTimers?.())
+    return {
+      identity: bunControls,
+      isNative: true,
+      timers: { setTimeout: realSetTimeout, clearTimeout: realClearTimeout },
+    };
   if (setTimeout === realSetTimeout || typeof setTimeout !== 'function') return undefined;
   if (realm.jest !== undefined) return findLegacyJestTimers(realm);
   const found = { identity: setTimeout, timers: { setTimeout, clearTimeout } };

@@ -10,14 +10,14 @@
 import { BOUNDED_NEXT_KEY } from '../../../base/clock/test-servers.ts';
 import { realClearTimeout, realMonotonicMs, realSetTimeout } from '../../../base/event-loop.ts';
 import { MAX_TIMEOUT_MS, type Timer, type TimerOptions } from '../../../base/world.ts';
-import type { FakeTimers } from './fake-timers.ts';
+import { bunControls, type FakeTimers } from './fake-timers.ts';
 
 /** How often to check whether the test has set the date, or has installed or removed fake timers. */
 const POLL_INTERVAL_MS = 100;
 /** The methods of fake timers that jump from timer to timer. */
 const JUMPING_METHODS = [
   ...['next', 'runAll', 'runToLast'].flatMap((name) => [name, `${name}Async`]),
-  // Jest's legacy timers.
+  // Bun's timers, and Jest's legacy ones.
   'advanceTimersToNextTimer',
   'runAllTimers',
   'runOnlyPendingTimers',
@@ -26,6 +26,8 @@ const JUMPING_METHODS = [
 /** The test's side of the clock. */
 export interface TimerHost {
   nowMs(): number;
+  /** Whether the test has set a later date without using the servers since. It may well restore the date before it does. */
+  isDateUnobserved(): boolean;
   findFakeTimers(): FakeTimers | undefined;
   haveTestsEnded(): boolean;
 }
@@ -36,7 +38,7 @@ interface PendingTimer extends TimerOptions {
   /** The deadline by the test's `Date`. */
   readonly dueAtMs: number;
   /** The deadline by the real monotonic clock. */
-  readonly realDueAtMs: number;
+  realDueAtMs: number;
   realHandle?: NodeJS.Timeout;
   fake?: { readonly owner: FakeTimers; readonly handle: unknown } | undefined;
 }
@@ -44,6 +46,8 @@ interface PendingTimer extends TimerOptions {
 export class ServerTimers {
   readonly #host: TimerHost;
   readonly #pending = new Set<PendingTimer>();
+  /** The pending timers that have no real one yet, because of native fake timers. */
+  readonly #postponed = new Set<PendingTimer>();
   readonly #wrappedControls = new WeakSet<object>();
   /** The calls in progress that advance the fake timers by a given time. They can nest and overlap. */
   #advanceCount = 0;
@@ -51,6 +55,10 @@ export class ServerTimers {
 
   constructor(host: TimerHost) {
     this.#host = host;
+    for (const controls of bunControls) {
+      this.#wrapControls(controls);
+      wrapMethod(controls, 'useRealTimers', { after: () => this.#startPostponedTimers() });
+    }
   }
 
   set(callback: () => void, requestedMs: number, options?: TimerOptions): Timer {
@@ -76,15 +84,27 @@ export class ServerTimers {
   /** Returns the installed fake timers, and makes sure that advancing them runs the housekeeping. */
   watchFakeTimers(): FakeTimers | undefined {
     const fakes = this.#host.findFakeTimers();
-    const controls = fakes?.controls;
-    if (controls === undefined || this.#wrappedControls.has(controls)) return fakes;
+    if (fakes?.controls !== undefined) this.#wrapControls(fakes.controls);
+    return fakes;
+  }
+
+  #wrapControls(controls: object): void {
+    if (this.#wrappedControls.has(controls)) return;
     this.#wrappedControls.add(controls);
     if ('next' in controls && !(BOUNDED_NEXT_KEY in controls))
       Reflect.set(controls, BOUNDED_NEXT_KEY, controls.next);
     for (const name of ['tick', 'tickAsync', 'advanceTimersByTime', BOUNDED_NEXT_KEY])
       wrapMethod(controls, name, { before: () => this.#beginAdvance(), after: () => this.#endAdvance() });
     for (const name of JUMPING_METHODS) wrapMethod(controls, name, { after: () => this.#catchUp() });
-    return fakes;
+  }
+
+  #startPostponedTimers(): void {
+    for (const timer of [...this.#postponed]) {
+      this.#postponed.delete(timer);
+      timer.fake = undefined;
+      timer.realDueAtMs = realMonotonicMs() + timer.delayMs;
+      this.#setReal(timer, timer.delayMs);
+    }
   }
 
   #beginAdvance(): void {
@@ -128,6 +148,10 @@ export class ServerTimers {
   }
 
   #setReal(timer: PendingTimer, delayMs: number): void {
+    if (this.#host.findFakeTimers()?.isNative) {
+      this.#postponed.add(timer);
+      return;
+    }
     const poll = () => (this.#host.haveTestsEnded() ? this.close() : this.#poll(timer));
     timer.realHandle = realSetTimeout(poll, Math.min(Math.ceil(delayMs), POLL_INTERVAL_MS));
     if (!timer.keepsAlive || this.#hasInstalledFake(timer)) timer.realHandle.unref();
@@ -136,7 +160,8 @@ export class ServerTimers {
   #poll(timer: PendingTimer): void {
     this.watchFakeTimers();
     const leftMs = timer.realDueAtMs - realMonotonicMs();
-    if (this.#hasInstalledFake(timer)) this.#setReal(timer, POLL_INTERVAL_MS);
+    const mustWait = this.#hasInstalledFake(timer) || (timer.isHousekeeping && this.#host.isDateUnobserved());
+    if (mustWait) this.#setReal(timer, POLL_INTERVAL_MS);
     else if (leftMs <= 0 || this.#isOverdueHousekeeping(timer)) this.#fire(timer);
     else this.#setReal(timer, leftMs);
   }
@@ -149,6 +174,7 @@ export class ServerTimers {
 
   #cancel(timer: PendingTimer): void {
     this.#pending.delete(timer);
+    this.#postponed.delete(timer);
     realClearTimeout(timer.realHandle);
     this.#clearFake(timer);
   }

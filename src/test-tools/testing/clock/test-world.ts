@@ -9,15 +9,29 @@ import { findFakeTimers, findSinonClock, type SinonClock } from './fake-timers.t
 import { ServerTimers } from './server-timers.ts';
 import { readTestDate } from './test-date.ts';
 
+/** The test's date may run ahead of real time by this much before that counts as setting it. */
+const MAX_DATE_JITTER_MS = 50;
+
+interface TestWorldHost {
+  usesRealTime(): boolean;
+  /** Whether a client would notice an expiring key without sending a command. */
+  hasExpiryListener(): boolean;
+}
+
 export class TestWorld extends RealWorld {
   readonly #realm: TestRealm;
-  readonly #usesRealTime: () => boolean;
+  readonly #host: TestWorldHost;
   readonly #timers: ServerTimers = new ServerTimers({
-    nowMs: () => this.nowMs(),
+    nowMs: () => this.#readDate(),
+    isDateUnobserved: () =>
+      this.#readDate() - realMonotonicMs() > this.#observedOffsetMs + MAX_DATE_JITTER_MS &&
+      !this.#host.hasExpiryListener(),
     findFakeTimers: () => (this.#followsTest ? findFakeTimers(this.#realm) : undefined),
     haveTestsEnded: () => haveTestsEnded(this.#realm),
   });
   #lastDate: DateConstructor | undefined;
+  /** The test's date minus the real monotonic time, when a server last read the date. */
+  #observedOffsetMs = Number.POSITIVE_INFINITY;
   #lastMicros = 0;
   #monotonicMs = 0;
   /** The fake clock that `monotonicMs` read last, if any, and its last readings. */
@@ -25,18 +39,25 @@ export class TestWorld extends RealWorld {
   #lastFakeMs = 0;
   #lastRealMs = realMonotonicMs();
 
-  constructor(realm: TestRealm, usesRealTime: () => boolean) {
+  constructor(realm: TestRealm, host: TestWorldHost) {
     super();
     this.#realm = realm;
-    this.#usesRealTime = usesRealTime;
+    this.#host = host;
   }
 
   /** Jest removes the globals when a test file ends. */
   get #followsTest(): boolean {
-    return !this.#timers.isClosed && !this.#usesRealTime();
+    return !this.#timers.isClosed && !this.#host.usesRealTime();
   }
 
   override nowMs(): number {
+    const realMs = realMonotonicMs();
+    const nowMs = this.#readDate();
+    this.#observedOffsetMs = nowMs - realMs;
+    return nowMs;
+  }
+
+  #readDate(): number {
     if (!this.#followsTest) return realDateNow();
     const date = this.#realm.global.Date;
     if (date !== this.#lastDate) this.#timers.watchFakeTimers();
