@@ -5,6 +5,7 @@ import { warmUp } from '../serve/warm-up.ts';
 import { reportFatalError } from '../terminal/output.ts';
 import type { CommandOptions } from '../terminal/run-command.ts';
 import { CommandNotStarted } from '../terminal/start-command.ts';
+import { ClientWatcher } from './client-watcher.ts';
 import { checkPortsAreFree } from './free-port.ts';
 import { type ExecOptions, listRequestedPorts, planServices } from './plan.ts';
 import { type RunningService, startCluster, startSentinels, startServers, startUpstash } from './service.ts';
@@ -21,6 +22,7 @@ export async function exec(
   const ports = listRequestedPorts(plan);
   await checkPortsAreFree(ports);
   const services: RunningService[] = [];
+  const clients = new ClientWatcher();
   try {
     // Start standalone servers last. Later services override the variables of earlier ones, so REDIS_URL then points to
     // a server that any client can use.
@@ -34,13 +36,24 @@ export async function exec(
       port: ports.some((port) => port !== 0) ? ports : options.port,
       redirect: options.redirect,
     };
-    process.exitCode = await runTestsWithAdvice(args, environment, { ...child, servers });
+    const isNested = options.startErrorFile !== undefined;
+    process.exitCode = await runTestsWithAdvice(args, environment, { ...child, servers, isNested });
+    // The commands that wrap this one also see the tests' own engines, and report if no script ran at all.
+    if (!clients.hasSeenClient && !isNested && child === undefined) warnOfNoClient(options);
   } catch (error) {
     if (!(error instanceof CommandNotStarted)) throw error;
     if (options.startErrorFile === undefined) reportFatalError(error);
     else writeFileSync(options.startErrorFile, error.message);
     process.exitCode = error.exitCode;
   } finally {
+    clients.close();
     await Promise.all(services.map((service) => service.close()));
   }
+}
+
+function warnOfNoClient({ redirect }: ExecOptions): void {
+  console.error(
+    'Warning: no client connected to tidelock exec. If your command used Redis, it used another server. ' +
+      `Check that it receives and reads REDIS_URL${redirect ? '' : ', or add --redirect'}.`,
+  );
 }

@@ -15,6 +15,7 @@ import type { CompatServer } from '../../embedded/compat/compat.ts';
 import { parsePort } from '../terminal/port.ts';
 import { type CommandOptions, runCommand } from '../terminal/run-command.ts';
 import { isPortInUse } from './free-port.ts';
+import { mayTurborepoStripVariables } from './turborepo.ts';
 
 const DEFAULT_REDIS_PORT = 6379;
 /** Overrides the port that is checked. 0 turns the check off. */
@@ -32,6 +33,8 @@ export interface TestServerOptions {
   readonly port?: readonly number[] | undefined;
   readonly redirect?: boolean | undefined;
   readonly compat?: CompatServer;
+  /** Set by a command whose `--port` means something else. */
+  readonly lacksPortOption?: true;
 }
 
 export interface TestRunOptions extends CommandOptions {
@@ -42,6 +45,8 @@ export interface TestRunOptions extends CommandOptions {
   readonly servers?: TestServerOptions | undefined;
   /** Whether the tests are meant to use a real server, so that none is started and no advice applies. */
   readonly usesRealServer?: boolean;
+  /** Whether another tidelock command has started this one, and has warned about Turborepo already. */
+  readonly isNested?: boolean;
   /** Called once the command has started, for work that can overlap with it. */
   readonly onStart?: () => unknown;
 }
@@ -59,12 +64,16 @@ export function addTestServerOptions(command: Command): Command {
 
 /** Returns the advice for a run without any script. Pass no options if the command has none for its server. */
 export function explainNothingRan(servers: TestServerOptions | undefined): string {
-  const alternative = servers === undefined ? adviseFlag('--redirect', servers) : 'use --redirect or --port';
+  const alternative =
+    servers === undefined || servers.lacksPortOption
+      ? adviseFlag('--redirect', servers)
+      : 'use --redirect or --port';
   return `No script ran on tidelock. Connect your tests to REDIS_URL, or ${alternative}. Scripts that run on a real Redis server are not visible.`;
 }
 
 function adviseFlag(flag: string, servers: TestServerOptions | undefined): string {
-  return servers === undefined ? `put "npx tidelock exec ${flag} --" before the command` : `add ${flag}`;
+  const isMissing = servers === undefined || (servers.lacksPortOption && flag.startsWith('--port'));
+  return isMissing ? `put "npx tidelock exec ${flag} --" before the command` : `add ${flag}`;
 }
 
 export function parsePorts(text: string, previous: readonly number[] = []): readonly number[] {
@@ -115,9 +124,17 @@ export async function runTestsWithAdvice(
   const print = (line: string): void =>
     onOutput === undefined ? console.error(line) : onOutput('stderr', Buffer.from(`${line}\n`));
   const risk = servers?.redirect
-    ? `--redirect keeps Node's Redis clients away from it, but other programs, such as redis-cli, still reach it and can delete its data. If your tests run any, point them at REDIS_URL, or stop that server and add --port ${port}.`
+    ? `--redirect keeps Node's Redis clients away from it, but other programs, such as redis-cli, still reach it and can delete its data. If your tests run any, point them at REDIS_URL, or stop that server and ${adviseFlag(`--port ${port}`, servers)}.`
     : `Tests that connect to it bypass tidelock, and can delete its data. To keep Node's Redis clients away from it, ${adviseFlag('--redirect', servers)}.`;
   if (isInUse) print(`Warning: another server is listening on port ${port}. ${risk}`);
+  if (
+    !options.isNested &&
+    !servers?.redirect &&
+    mayTurborepoStripVariables(args, options.cwd ?? '.', process.env)
+  )
+    print(
+      `Warning: Turborepo hides REDIS_URL from its tasks, so your tests may use the server in .env and delete its data. Add "REDIS_*" and "TIDELOCK_*" to globalPassThroughEnv in turbo.json, or ${adviseFlag('--redirect', servers)}.`,
+    );
   // A tidelock command inside this one must not repeat the advice.
   const code = await start(args, { ...environment, ...(needsAdvice && { [LOCAL_PORT_ENV]: '0' }) }, options);
   const hasFailed = code > 0 && code <= MAX_TEST_FAILURE_CODE && !options.signal?.aborted;

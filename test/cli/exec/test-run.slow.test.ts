@@ -1,14 +1,15 @@
 /** Every command that wraps a test run keeps it away from the developer's own Redis, or says that it can't. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 import { buildCommandLine } from '../../support/cli/command-line.ts';
 import { IS_WINDOWS } from '../../support/platform.ts';
 import { ROOT } from '../../support/project-files.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 
+const NO_CLIENT_WARNING = /^Warning: no client connected .*REDIS_URL.*\n$/;
 const cli = await buildCommandLine();
 const directory = mkdtempSync(join(tmpdir(), 'tidelock-test-run-'));
 /** Plays the developer's Redis, on a port of its own. */
@@ -82,12 +83,36 @@ it('starts a server for coverage with --port, and refuses a port that is in use'
   expect(refused).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('already in use') });
 });
 
-it('says nothing if the tests pass, and leaves the default port to tests that start their own server', async () => {
+it('leaves the default port to tests that start their own server', async () => {
   const free = await freePort();
   const listen = node(
     `await new Promise((done) => require('net').createServer().listen(${free}, '127.0.0.1', done))`,
   );
-  expect(await run(['exec', ...listen], free)).toEqual({ code: 0, stdout: '', stderr: '' });
+  expect(await run(['exec', ...listen], free)).toEqual({
+    code: 0,
+    stdout: '',
+    stderr: expect.stringMatching(NO_CLIENT_WARNING),
+  });
+});
+
+it.each(['--servers=2', '--redirect', '--sentinel', '--cluster --replicas=1'])(
+  'exec %s warns only if no client has connected',
+  async (flags) => {
+    const exec = async (body: string) => (await run(['exec', ...flags.split(' '), ...node(body)], 0)).stderr;
+    expect(await exec('')).toMatch(NO_CLIENT_WARNING);
+    expect(await exec("await new Redis(env.REDIS_URL).config('RESETSTAT')")).toBe('');
+  },
+);
+
+it.each([
+  ['exec', 1],
+  ['coverage', 1],
+  ['exec --redirect', 0],
+])('%s prints %i warnings about Turborepo before the tests start', async (command, count) => {
+  writeFileSync(join(directory, 'turbo.json'), '{}');
+  onTestFinished(() => rmSync(join(directory, 'turbo.json')));
+  const { stderr } = await run([...command.split(' '), ...node("console.error('started')")], 0);
+  expect(stderr.match(/Turborepo|started/g)).toEqual([...Array(count).fill('Turborepo'), 'started']);
 });
 
 describe('--redirect', () => {
