@@ -269,7 +269,7 @@ export async function findEmbeddedScript(file: string, name: string | undefined)
     throw new Error(`${file} has no script named ${name}; it contains ${listNames()}`);
   if (another !== undefined)
     throw new Error(`${file} contains several scripts; choose one of ${listNames()}`);
-  return script;
+  return { ...script, evaluateExactly: (selector = name) => script.evaluateExactly(selector) };
 }
 
 /** Returns the scripts embedded in a source file. */

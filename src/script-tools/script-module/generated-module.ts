@@ -95,7 +95,7 @@ function readCurrentSources(name: string, directory: string): readonly string[] 
       : readEmbeddedScripts(
           new Map([[path, toText(readPreferringEditor(path))]]),
           new SourceModules(directory),
-        ).map((each) => each.evaluateExactly());
+        ).flatMap((each) => [each.evaluateExactly(), each.evaluateExactly(constant)]);
   return [
     ...scripts.map(({ text }) => restoreOriginalFunctionNames(toText(text).replaceAll('\r\n', '\n'))),
     ...above,

@@ -33,8 +33,11 @@ export interface EmbeddedScript extends ExpandedScript {
   readonly isAppended: boolean;
   /** The calls that run the script, as far as the source shows them. */
   readonly callSites: readonly CallSite[];
-  /** Evaluates the script again without guessing, so that values which were guessed become `dynamicFragments`. */
-  evaluateExactly(): EmbeddedScript;
+  /**
+   * Evaluates the script again without guessing, so that values which were guessed become `dynamicFragments`.
+   * @param selector one of `allNames`, which may only seem to hold the same text, or a line
+   */
+  evaluateExactly(selector?: string): EmbeddedScript;
 }
 
 export function collectEmbeddedScripts(
@@ -43,7 +46,8 @@ export function collectEmbeddedScripts(
 ): readonly EmbeddedScript[] {
   const byFragments = new Map<string, ScriptCandidate>();
   for (const text of texts) {
-    const key = fragmentIdsOf(text.fragments).join();
+    // Two calls of a function can compute different numbers at the same place.
+    const key = `${fragmentIdsOf(text.fragments)} ${constantTextOf(text)}`;
     const known = byFragments.get(key);
     byFragments.set(key, known === undefined ? text : mergeScriptCandidates(known, text));
   }
@@ -72,7 +76,7 @@ function mergeScriptCandidates(a: ScriptCandidate, b: ScriptCandidate): ScriptCa
     ...a,
     fragments: b.fragments.some(isTrimmed) ? b.fragments : a.fragments,
     name: a.name === '' ? b.name : a.name,
-    aliases: [...(a.aliases ?? []), b.name],
+    aliases: [...(a.aliases ?? [a]), b],
     luaEvidence,
     callSites: [...(a.callSites ?? []), ...(b.callSites ?? [])],
   };
@@ -121,15 +125,23 @@ function toEmbeddedScript(text: ScriptCandidate, sourceModules: SourceModules): 
   return {
     file: path,
     name,
-    allNames: [...new Set([name, ...aliases])].filter((each) => each !== ''),
+    allNames: [...new Set([name, ...aliases.map((alias) => alias.name)])].filter((each) => each !== ''),
     fragments,
     dynamicFragments: fragments.filter((fragment) => fragment.kind === 'unknown'),
     isCertainlyLua: luaEvidence !== undefined || looksLikeLua(constantTextOf(text)),
     isSentToRedis: luaEvidence === 'run',
     isAppended: isAppended(text.position),
     callSites,
-    evaluateExactly: () =>
-      toEmbeddedScript({ ...text, fragments: evaluateExactly(text, sourceModules) }, sourceModules),
+    evaluateExactly: (selector = name) => {
+      const chosen = {
+        ...(aliases.find((alias) => alias.name === selector) ?? text),
+        fragments: text.fragments,
+      };
+      return toEmbeddedScript(
+        { ...text, fragments: evaluateExactly(chosen, sourceModules, /^\d+$/.test(selector)) },
+        sourceModules,
+      );
+    },
     text: bytes(fromText(assembled.text)),
     origins,
     includedFiles: new Set(origins.map(({ file }) => file).filter((file) => file !== path)),

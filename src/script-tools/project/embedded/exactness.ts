@@ -1,165 +1,257 @@
 /**
- * Decides whether a variable is certain to still have the value in its declaration. The evaluator in constant-evaluator.ts works
- * on tokens and doesn't track parameters or mutation, so these checks are conservative: when in doubt, they treat a
- * value as unknown.
+ * Lists what may change a variable, an import or a field after its declaration. The checks work on tokens, and when in
+ * doubt they report the value as replaced.
  */
-import { type Declaration, textOf } from './declaration.ts';
+
+import { isBinding, shadowsDeclaration } from './binding.ts';
+import { type Declaration, type TokenPosition, textOf } from './declaration.ts';
+import { languageOf } from './host-language.ts';
+import { type Change, findChangesAt, isProperty, isReference, narrowChanges, REPLACED } from './mutation.ts';
+import { readKey } from './object-literal.ts';
 import type { SourceModule } from './source-file.ts';
 import { findLastAtOrBefore } from './text.ts';
 import type { Token } from './token.ts';
 import { findEnclosingBracket, indexAfterClosingBracket } from './token-range.ts';
 
-const ASSIGNMENT_OPERATORS = /^(?:(?:[-+*/%&|^]|\*\*|&&|\|\||\?\?)?=|\+\+|--)$/;
-const DECLARATION_KEYWORDS = /^(?:const|let|var)$/;
-const MUTATING_METHODS = /^(?:push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin)$/;
+const offsetOf = ({ tokens, index }: TokenPosition): number => tokens[index]?.start ?? 0;
+const indexOf = ({ tokens }: SourceModule, offset: number): number =>
+  findLastAtOrBefore(tokens, offset, ({ start }) => start);
+const isWrite = ({ kind }: Change): boolean => kind === 'write';
 
-/**
- * Whether the token at this index ends an expression. If it doesn't, the evaluator stopped at an operator that it
- * doesn't understand.
- */
-export function endsExpression(tokens: readonly Token[], index: number, source: string): boolean {
-  const token = tokens[index];
-  if (token === undefined) return true;
-  // In Python and Ruby, these words are operators unless they start a statement.
-  if (token.kind === 'word' && /^(?:if|unless|and)$/.test(token.text))
-    return (
-      source.slice(tokens[index - 1]?.end, token.start).includes('\n') &&
-      !/^[([]$/.test(textOf(tokens[findEnclosingBracket(tokens, index)]) ?? '')
-    );
-  if (token.kind === 'word') return !/^(?:in|instanceof)$/.test(token.text);
-  return /^[;,)\]}]$/.test(textOf(token) ?? '');
+/** Returns the index of the `const`, `let`, `var` or `function` that declares a variable, or -1 for an assignment. */
+function findKeyword(module: SourceModule, { offset }: Declaration): number {
+  const { tokens } = module;
+  let index = indexOf(module, offset);
+  if (textOf(tokens[index]) === 'function') return index;
+  const isKeyword = (): boolean => /^(?:const|let|var)$/.test(textOf(tokens[index]) ?? '');
+  if (textOf(tokens[--index]) === ',')
+    for (; index >= 0 && !isKeyword() && !/^[;{]$/.test(textOf(tokens[index]) ?? ''); index--)
+      if (/^[)\]}]$/.test(textOf(tokens[index]) ?? '')) index = findEnclosingBracket(tokens, index);
+  return isKeyword() ? index : -1;
 }
 
-/** Whether the name used at `offset` refers to this declaration, and the variable is never modified. */
-export function isUnmodifiedVariable(
-  { tokens }: SourceModule,
+export function isExported(module: SourceModule, declaration: Declaration): boolean {
+  const keyword = findKeyword(module, declaration);
+  return keyword < 0 || textOf(module.tokens[keyword - 1]) === 'export';
+}
+
+/** @param offset the place at which the variable is read */
+export function findVariableChanges(
+  module: SourceModule,
   name: string,
   declaration: Declaration,
   offset: number,
+): readonly Change[] {
+  const { tokens } = module;
+  const { block, appendedValues } = declaration;
+  const own = indexOf(module, declaration.offset);
+  const keyword = textOf(tokens[findKeyword(module, declaration)]);
+  if (name === 'default' && textOf(tokens[own]) === 'export') return [];
+  if (keyword === undefined) {
+    if (name === 'exports') return findOtherChanges(module, module.findWord(name), declaration.offset);
+    return textOf(tokens[own - 2]) === 'exports' ? findPropertyChanges(module, own, ['exports']) : REPLACED;
+  }
+  const appends = appendedValues.map(({ value }) => value.index - 2);
+  if (!appends.every((index) => isStatementStart(tokens, index) && tokens[index]!.start < offset))
+    return REPLACED;
+  const ownEnd = tokens[Math.max(own + 1, declaration.value.index - 2)]?.start ?? 0;
+  const uses = module.findWord(name).filter((use) => {
+    const at = offsetOf(use);
+    const isOwn =
+      (declaration.offset <= at && at <= ownEnd) || (use.tokens === tokens && appends.includes(use.index));
+    return !isOwn && (keyword === 'var' || (block.start <= at && at < block.end));
+  });
+  if (isShadowed(module, uses, declaration, offset)) return REPLACED;
+  const changes = uses.filter(isReference).flatMap((use) => findChangesAt(module, use));
+  if (keyword === 'const') return changes.filter((change) => !isWrite(change) || change.path.length > 0);
+  // A `var` or a function can be declared twice, and a direct `eval` can assign any variable.
+  const isRedeclared =
+    keyword !== 'let' &&
+    uses.some(
+      (use) =>
+        textOf(use.tokens[use.index - 1]) === keyword &&
+        findFunctionBody(tokens, indexOf(module, offsetOf(use))) === findFunctionBody(tokens, own),
+    );
+  return isRedeclared || module.findWord('eval').some(isDirectCall) ? REPLACED : changes;
+}
+
+export function findImportChanges(module: SourceModule, name: string, offset: number): readonly Change[] {
+  const uses = module.findWord(name);
+  return isShadowed(module, uses, undefined, offset)
+    ? REPLACED
+    : uses.filter(isReference).flatMap((use) => findChangesAt(module, use));
+}
+
+/** @param use the name in `owner.name`. The owner must be the class or enum that declares it, or `this` inside that class. */
+export function findFieldChanges(
+  module: SourceModule,
+  declaration: Declaration,
+  use: TokenPosition,
+): readonly Change[] {
+  const { block } = declaration;
+  const className = findClassName(module, declaration);
+  const owner = textOf(use.tokens[use.index - 2]);
+  const isOwner =
+    owner === 'this' ? block.start < offsetOf(use) && offsetOf(use) < block.end : owner === className;
+  if (className === undefined || !isOwner || declaration.appendedValues.length > 0) return REPLACED;
+  return findPropertyChanges(module, indexOf(module, declaration.offset), [className, 'this']);
+}
+
+/**
+ * Whether the variable, field or property that is given the script at `position` may hold another text later.
+ * @param isSelectedByLine whether the user has chosen this one among several assignments
+ */
+export function isHolderChanged(
+  module: SourceModule,
+  position: TokenPosition,
+  isSelectedByLine: boolean,
 ): boolean {
-  const own = findLastAtOrBefore(tokens, declaration.offset, ({ start }) => start);
-  const isExport = textOf(tokens[own - 2]) === 'exports' || name === 'exports' || name === 'default';
-  const isVariable =
-    declaration.member !== undefined ||
-    textOf(tokens[own]) === 'function' ||
-    /^(?:const|let|var|,)$/.test(textOf(tokens[own - 1]) ?? '');
-  if (!isVariable && !isExport) return false;
-  const added = new Set(declaration.appendedValues.map(({ value }) => value.index - 2));
-  return tokens.every((token, i) => {
-    const isOwn = token.start >= declaration.offset && i <= Math.max(own + 1, declaration.value.index - 2);
-    if (token.kind !== 'word' || token.text !== name || isOwn) return true;
-    if (textOf(tokens[i - 1]) === '.') return !isExport || !isModifiedAt(tokens, i);
-    if (added.has(i)) return isStatementStart(tokens, i) && token.start < offset;
-    return isBinding(tokens, i)
-      ? !shadowsDeclaration(tokens, i, declaration, offset)
-      : !isModifiedAt(tokens, i);
+  const { tokens } = module;
+  if (position.tokens !== tokens) return false;
+  const path: string[] = [];
+  let { index } = position;
+  while (textOf(tokens[index - 1]) === ':' && /^[{,]$/.test(textOf(tokens[index - 3]) ?? '')) {
+    path.unshift(readKey(tokens[index - 2]!, module));
+    index = findEnclosingBracket(tokens, index);
+  }
+  for (const [name, declarations] of module.declarations.byName) {
+    const declaration = declarations.find(({ value }) => value.index === index);
+    if (declaration === undefined) continue;
+    const changes = findHolderChanges(module, name, declaration, isSelectedByLine);
+    // Objects with scripts are routinely handed to Redis clients. So that only counts if the file assigns such a property.
+    const replaces = (change: Change): boolean => isWrite(change) && change.path.length === 0;
+    const hasEscaped = changes.some((change) => change.kind === 'escape' && change.path.length < path.length);
+    const namesakes = hasEscaped ? module.findWord(path.at(-1) ?? '').filter(isProperty) : [];
+    return (
+      path.reduce(narrowChanges, changes).some(replaces) ||
+      findOtherChanges(module, namesakes, -1).some(replaces)
+    );
+  }
+  return false;
+}
+
+function findHolderChanges(
+  module: SourceModule,
+  name: string,
+  declaration: Declaration,
+  isSelectedByLine: boolean,
+): readonly Change[] {
+  const { tokens, file } = module;
+  const isJavaScript = languageOf(file.path) === undefined;
+  if (isJavaScript && findKeyword(module, declaration) >= 0)
+    return findVariableChanges(module, name, declaration, declaration.block.end);
+  const uses = module.findWord(name);
+  if (isSelectedByLine) return uses.some(isAssignedFromItself) ? REPLACED : [];
+  // Other languages' scopes aren't known, so only assignments at the top level are certain to mean this variable.
+  if (!isJavaScript) {
+    const { column } = file.positionOf(declaration.offset);
+    const later =
+      module.declarations.byName.get(name)?.filter(({ offset }) => offset > declaration.offset) ?? [];
+    return uses.some(isAssignedFromItself) ||
+      (column === 1 && later.some(({ offset }) => file.positionOf(offset).column === 1))
+      ? REPLACED
+      : [];
+  }
+  const own = indexOf(module, declaration.offset);
+  const className = findClassName(module, declaration);
+  if (className !== undefined) return findPropertyChanges(module, own, [className, 'this']);
+  if (isProperty({ tokens, index: own }))
+    return findPropertyChanges(module, own, [textOf(tokens[own - 2]) ?? '']);
+  // This is one of a variable's assignments, so its initialiser is another one.
+  return findOtherChanges(
+    module,
+    uses.filter((use) => !isProperty(use)),
+    declaration.offset,
+  );
+}
+
+function isAssignedFromItself({ tokens, index }: TokenPosition): boolean {
+  return (
+    textOf(tokens[index + 1]) === '=' &&
+    textOf(tokens[index + 2]) === textOf(tokens[index]) &&
+    /^[.+%]$/.test(textOf(tokens[index + 3]) ?? '')
+  );
+}
+
+/** Finds the changes to a property of this name on any object, and the computed writes to its owners. */
+function findPropertyChanges(
+  module: SourceModule,
+  own: number,
+  owners: readonly string[],
+): readonly Change[] {
+  const token = module.tokens[own]!;
+  const name = readKey(token, module);
+  const uses = module.findWord(name);
+  if (uses.some(({ tokens, index }) => textOf(tokens[index - 1]) === 'get')) return REPLACED;
+  const ownerUses = owners
+    .flatMap((owner) => module.findWord(owner))
+    .filter(({ tokens, index }) => textOf(tokens[index + 2]) !== name);
+  const ownerWrites = findOtherChanges(module, ownerUses, token.start).filter(
+    (each) => isWrite(each) && each.path.length > 0,
+  );
+  return [
+    ...findOtherChanges(module, uses.filter(isProperty), token.start),
+    ...(name.startsWith('#') ? [] : narrowChanges(ownerWrites, name)),
+  ];
+}
+
+function findOtherChanges(
+  module: SourceModule,
+  uses: readonly TokenPosition[],
+  ownOffset: number,
+): readonly Change[] {
+  return uses
+    .filter((use) => offsetOf(use) !== ownOffset && !(offsetOf(use) < ownOffset && isEmptyInitialiser(use)))
+    .flatMap((use) => findChangesAt(module, use));
+}
+
+/** Recognises `name = null`, and TypeScript's `exports.a = exports.b = void 0`. */
+function isEmptyInitialiser({ tokens, index }: TokenPosition): boolean {
+  let at = index + 1;
+  while (textOf(tokens[at]) === '=' && textOf(tokens[at + 1]) === 'exports') at += 4;
+  return textOf(tokens[at]) === '=' && /^(?:void|null|undefined)$/.test(textOf(tokens[at + 1]) ?? '');
+}
+
+function findClassName(module: SourceModule, { block }: Declaration): string | undefined {
+  const { tokens } = module;
+  for (let i = indexOf(module, block.start) - 1; i >= 0 && textOf(tokens[i]) !== '{'; i--)
+    if (/^(?:class|enum)$/.test(textOf(tokens[i]) ?? '')) return textOf(tokens[i + 1]);
+  return undefined;
+}
+
+/** Returns the index of the brace that opens the function around a token, or -1 at the top level. */
+function findFunctionBody(tokens: readonly Token[], index: number): number {
+  let open = findEnclosingBracket(tokens, index);
+  for (; open >= 0; open = findEnclosingBracket(tokens, open)) {
+    const before = textOf(tokens[open - 1]);
+    const head = before === ')' ? textOf(tokens[findEnclosingBracket(tokens, open - 1) - 1]) : undefined;
+    if (before === '=>' || (head !== undefined && !/^(?:if|for|await|while|switch|catch)$/.test(head))) break;
+  }
+  return open;
+}
+
+function isShadowed(
+  module: SourceModule,
+  uses: readonly TokenPosition[],
+  declaration: Declaration | undefined,
+  offset: number,
+): boolean {
+  return uses.some(({ tokens, index }) => {
+    const isInRange = tokens === module.tokens || offset < tokens[tokens.length - 1]!.end;
+    return isInRange && isBinding(tokens, index) && shadowsDeclaration(tokens, index, declaration, offset);
   });
 }
 
-/** Whether a parameter or another binding hides an imported name at `offset`. */
-export function isImportShadowed({ tokens }: SourceModule, name: string, offset: number): boolean {
-  return tokens.some(
-    (token, i) =>
-      textOf(token) === name && isBinding(tokens, i) && shadowsDeclaration(tokens, i, undefined, offset),
-  );
-}
-
-/**
- * Whether `owner.name` at `offset` is a class field that has an initialiser and is never modified. `owner` must be
- * `this` inside that class, or the class's name.
- */
-export function isUnmodifiedField(
-  { tokens }: SourceModule,
-  owner: string,
-  { offset: at, block }: Declaration,
-  offset: number,
-): boolean {
-  const own = findLastAtOrBefore(tokens, at, ({ start }) => start);
-  const keyword = tokens.findLastIndex((token, i) => i < own && textOf(token) === 'class');
-  const body = tokens.find((token, i) => i > keyword && textOf(token) === '{');
-  if (keyword < 0 || body?.start !== block.start) return false;
-  const isOwner =
-    owner === 'this' ? block.start < offset && offset < block.end : owner === textOf(tokens[keyword + 1]);
-  const name = textOf(tokens[own]);
+function isDirectCall(use: TokenPosition): boolean {
+  const { tokens, index } = use;
   return (
-    isOwner && !tokens.some((token, i) => i !== own && textOf(token) === name && isModifiedAt(tokens, i))
+    !isProperty(use) &&
+    textOf(tokens[index + 1]) === '(' &&
+    !/^[{:]$/.test(textOf(tokens[indexAfterClosingBracket(tokens, index + 1)]) ?? '')
   );
-}
-
-/**
- * Whether the variable named at this token index is reassigned here, or one of its properties or elements is modified.
- */
-function isModifiedAt(tokens: readonly Token[], index: number): boolean {
-  if (/^(?:\+\+|--|delete)$/.test(textOf(tokens[index - 1]) ?? '') || textOf(tokens[index - 2]) === 'assign')
-    return true;
-  for (let i = index + 1; ; ) {
-    const text = textOf(tokens[i]) ?? '';
-    if (text === '[') i = indexAfterClosingBracket(tokens, i);
-    else if (text !== '.') return ASSIGNMENT_OPERATORS.test(text);
-    else if (MUTATING_METHODS.test(textOf(tokens[i + 1]) ?? '')) return true;
-    else i += 2;
-  }
 }
 
 /** Whether the token starts a statement of its own, and isn't the body of an `if` or a loop without braces. */
 function isStatementStart(tokens: readonly Token[], index: number): boolean {
   return tokens[index - 1]?.kind === 'string' || /^[;}]$/.test(textOf(tokens[index - 1]) ?? '');
-}
-
-/** Returns the index of the parenthesis that opens the parameter list containing this token, or -1 if there is none. */
-function findParameterList(tokens: readonly Token[], index: number): number {
-  let open = findEnclosingBracket(tokens, index);
-  // Step out of destructuring patterns, to the parenthesis that encloses them.
-  while (open >= 0 && textOf(tokens[open]) !== '(' && /^[(,:[]$/.test(textOf(tokens[open - 1]) ?? ''))
-    open = findEnclosingBracket(tokens, open);
-  if (textOf(tokens[open]) !== '(' || /^(?:if|while|switch|for)$/.test(textOf(tokens[open - 1]) ?? ''))
-    return -1;
-  return /^(?:=>|[{:])$/.test(textOf(tokens[indexAfterClosingBracket(tokens, open)]) ?? '') ? open : -1;
-}
-
-/** Whether the name at this index declares a variable or a parameter. */
-function isBinding(tokens: readonly Token[], index: number): boolean {
-  const before = textOf(tokens[index - 1]) ?? '';
-  if (DECLARATION_KEYWORDS.test(before) || textOf(tokens[index + 1]) === '=>') return true;
-  if (before === '=' || before === '.') return false;
-  return (
-    DECLARATION_KEYWORDS.test(textOf(tokens[findEnclosingBracket(tokens, index) - 1]) ?? '') ||
-    findParameterList(tokens, index) >= 0
-  );
-}
-
-/** Whether the binding at this index may be in scope at `offset`, and so may shadow `declaration`. */
-function shadowsDeclaration(
-  tokens: readonly Token[],
-  index: number,
-  declaration: Declaration | undefined,
-  offset: number,
-): boolean {
-  const { start } = tokens[index]!;
-  if (start > offset || (declaration !== undefined && start < declaration.block.start)) return false;
-  const list = findParameterList(tokens, index);
-  if (list >= 0 || textOf(tokens[index + 1]) === '=>')
-    return offset < findFunctionEnd(tokens, list < 0 ? index + 1 : indexAfterClosingBracket(tokens, list));
-  let block = findEnclosingBracket(tokens, index);
-  while (
-    block >= 0 &&
-    (textOf(tokens[block]) !== '{' || DECLARATION_KEYWORDS.test(textOf(tokens[block - 1]) ?? ''))
-  )
-    block = findEnclosingBracket(tokens, block);
-  return block < 0 || offset < tokens[indexAfterClosingBracket(tokens, block) - 1]!.end;
-}
-
-/** Returns an upper bound for the offset where a function ends, given the token index after its parameters. */
-function findFunctionEnd(tokens: readonly Token[], after: number): number {
-  for (let i = after; i < tokens.length; i++) {
-    const token = tokens[i]!;
-    const text = textOf(token) ?? '';
-    if (/^[;)\]}]$/.test(text)) return token.start;
-    if (!/^[([{]$/.test(text)) continue;
-    // A brace after one of these characters is part of the return type, not the function body.
-    const isBody = text === '{' && !/^[:<|&,?]$/.test(textOf(tokens[i - 1]) ?? '');
-    i = indexAfterClosingBracket(tokens, i) - 1;
-    if (isBody) return tokens[i]!.end;
-  }
-  return Number.POSITIVE_INFINITY;
 }

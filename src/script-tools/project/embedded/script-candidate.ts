@@ -4,8 +4,9 @@
  */
 import type { CallSite } from '../../lint/rule/missing-argument.ts';
 import { findCallSites } from './call-site.ts';
-import { ConstantEvaluator, type EvaluationResult } from './constant-evaluator.ts';
+import { ConstantEvaluator } from './constant-evaluator.ts';
 import { findAssignedNameIndex, type TokenPosition, textOf } from './declaration.ts';
+import { isHolderChanged } from './exactness.ts';
 import { isJavaScript, looksLikeLua } from './lua-text.ts';
 import type { SourceModule, SourceModules } from './source-file.ts';
 import type { ConstantFragment, Fragment } from './text.ts';
@@ -13,6 +14,7 @@ import type { StringToken, Token } from './token.ts';
 import { findEnclosingBracket } from './token-range.ts';
 import {
   concatenate,
+  type EvaluationResult,
   isTrimmed,
   markIfTrimmed,
   toConstantString,
@@ -25,8 +27,8 @@ export interface ScriptCandidate {
   readonly fragments: readonly Fragment[];
   /** The variable, field or custom command that holds the script, or '' if it has no name. */
   readonly name: string;
-  /** Other names for the same script, such as a custom command that is defined from a constant. */
-  readonly aliases?: readonly string[];
+  /** All expressions that seem to give this script, such as a custom command that is defined from a constant. */
+  readonly aliases?: readonly ScriptCandidate[];
   /**
    * The evidence that the string is Lua. It is `run` if the string is passed to a call or option that runs scripts, and
    * `name` if only a name or tag suggests Lua.
@@ -82,14 +84,18 @@ function withCallSites(text: ScriptCandidate): ScriptCandidate {
 export function evaluateExactly(
   { sourceModule, position, fragments }: ScriptCandidate,
   sourceModules: SourceModules,
+  isSelectedByLine: boolean,
 ): readonly Fragment[] {
   const { file } = sourceModule;
   const { tokens, index } = position;
   const offset = tokens[index]?.start ?? 0;
   const constants = new ConstantEvaluator(sourceModules, 'exact');
-  const value =
+  const initial =
     constants.evaluateWithAppends(sourceModule, findAssignedName(file.source, tokens, index), offset) ??
     constants.evaluateAt(sourceModule, position).value;
+  const value = isHolderChanged(sourceModule, position, isSelectedByLine)
+    ? constants.doubt(initial)
+    : initial;
   // The application may trim the string where it uses it, rather than at `position`.
   const sent = fragments.slice(0, 1).some(isTrimmed) ? markIfTrimmed(value, 'trim') : value;
   return sent.kind === 'text' ? sent.fragments : [{ kind: 'unknown', expression: '', file, offset }];
@@ -108,7 +114,7 @@ export function findAllStrings(
 }
 
 /**
- * Evaluates each string with `near`, which is cheap. A script that is still incomplete is evaluated again with `all`,
+ * Evaluates each string with `near`, which is cheap. A script with several parts is evaluated again with `all`,
  * which follows every import.
  */
 function evaluateStrings(
@@ -136,14 +142,14 @@ function evaluateStrings(
 }
 
 /**
- * Whether a string with unknown parts should be evaluated again, this time following all imports. The first evaluation
- * can miss a script whose `redis.call`s are all in an imported fragment, if the fragment is re-exported by a file that
- * contains no scripts, such as an index.ts.
+ * Whether a string with several parts should be evaluated again, this time following all imports and checking for
+ * reassignments. The first evaluation can miss a script whose `redis.call`s are all in an imported fragment, if the
+ * fragment is re-exported by a file that contains no scripts, such as an index.ts.
  */
 function mayResolveFurther(script: ScriptCandidate): boolean {
   const hasArguments = ({ value }: ConstantFragment): boolean => /\b(?:KEYS|ARGV)\b/.test(value);
   return (
-    script.fragments.some(isDynamic) &&
+    script.fragments.length > 1 &&
     (isScript(script) || constantFragmentsOf(script.fragments).some(hasArguments))
   );
 }
@@ -288,7 +294,6 @@ function isMarkedAsLua({ file: { source } }: SourceModule, tokens: readonly Toke
   );
 }
 
-const isDynamic = ({ kind }: Fragment): boolean => kind === 'unknown';
 const constantFragmentsOf = (fragments: readonly Fragment[]): readonly ConstantFragment[] =>
   fragments.filter((fragment) => fragment.kind === 'known');
 

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { decodeToString, type EditorTextLookup } from '../file/read-text.ts';
-import { type Declarations, findDeclarations } from './declaration.ts';
+import { type Declarations, findDeclarations, type TokenPosition } from './declaration.ts';
 import { languageOf, readHostLanguageTokens } from './host-language.ts';
 import { ImportAliases } from './import-alias.ts';
 import { isJavaScriptFile } from './script-selector.ts';
@@ -21,6 +21,7 @@ export class SourceModule {
   readonly #language: string | undefined;
   #tokens: readonly Token[] | undefined;
   #declarations: Declarations | undefined;
+  #positionsByWord: Map<string, TokenPosition[]> | undefined;
   #mayHaveScript: boolean | undefined;
 
   /** @param language a key of LANGUAGES; by default it is derived from the file's extension */
@@ -42,12 +43,31 @@ export class SourceModule {
     return (this.#declarations ??= findDeclarations(this.tokens, this.file.source));
   }
 
+  /** Returns every occurrence of a name or keyword, including those inside template literals. */
+  findWord(word: string): readonly TokenPosition[] {
+    this.#positionsByWord ??= indexWords(this.tokens);
+    return this.#positionsByWord.get(word) ?? [];
+  }
+
   get mayHaveScript(): boolean {
     const { source } = this.file;
     this.#mayHaveScript ??=
       SCRIPT_KEYWORDS.some((word) => source.includes(word)) && SCRIPT_HINT_PATTERN.test(source);
     return this.#mayHaveScript;
   }
+}
+
+function indexWords(outermost: readonly Token[]): Map<string, TokenPosition[]> {
+  const positions = new Map<string, TokenPosition[]>();
+  const lists = [outermost];
+  for (const tokens of lists)
+    for (const [index, token] of tokens.entries()) {
+      if (token.kind === 'string') for (const part of token.parts) if (!('start' in part)) lists.push(part);
+      if (token.kind !== 'word') continue;
+      if (!positions.has(token.text)) positions.set(token.text, []);
+      positions.get(token.text)?.push({ tokens, index });
+    }
+  return positions;
 }
 
 /** The suffixes to try when resolving an import. */

@@ -35,7 +35,7 @@ export function findTernary(tokens: readonly Token[], start: number): number | u
 }
 
 /** Whether this token can end a value, so that an operator may follow. */
-function endsValue(token: Token | undefined): boolean {
+export function endsValue(token: Token | undefined): boolean {
   if (token?.kind === 'word') return !/^(?:in|instanceof|typeof|await|void|new)$/.test(token.text);
   return token !== undefined && (token.kind !== 'mark' || /^[)\]}]$/.test(token.text));
 }
@@ -45,7 +45,11 @@ export function skipType(tokens: readonly Token[], start: number): number {
   for (let i = start; i < tokens.length; i++) {
     const text = textOf(tokens[i]);
     if (text === '(' || text === '[' || text === '{') i = indexAfterClosingBracket(tokens, i) - 1;
-    else if (text !== undefined && /^(?:[,;)\]}+]|=>|=|\?|:)$/.test(text)) return i;
+    else if (
+      text !== undefined &&
+      /^(?:[-,;)\]}+*/%]|\*\*|<<|\|\||&&|\?\?|=>|[=!]?=+|\?|:|const|let|export)$/.test(text)
+    )
+      return i;
   }
   return tokens.length;
 }
@@ -68,4 +72,21 @@ export function findEnclosingBracket(tokens: readonly Token[], index: number, ma
       return open;
   }
   return -1;
+}
+
+/**
+ * Whether the token at this index ends an expression. If it doesn't, the evaluator stopped at an operator that it
+ * doesn't understand.
+ */
+export function endsExpression(tokens: readonly Token[], index: number, source: string): boolean {
+  const token = tokens[index];
+  if (token === undefined) return true;
+  // In Python and Ruby, these words are operators unless they start a statement.
+  if (token.kind === 'word' && /^(?:if|unless|and)$/.test(token.text))
+    return (
+      source.slice(tokens[index - 1]?.end, token.start).includes('\n') &&
+      !/^[([]$/.test(textOf(tokens[findEnclosingBracket(tokens, index)]) ?? '')
+    );
+  if (token.kind === 'word') return !/^(?:in|instanceof)$/.test(token.text);
+  return /^[;,)\]}]$/.test(textOf(token) ?? '');
 }

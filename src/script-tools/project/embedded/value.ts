@@ -2,21 +2,68 @@
 import type { TokenPosition } from './declaration.ts';
 import type { SourceModule } from './source-file.ts';
 import { type ConstantFragment, type Fragment, indexToFileOffset, type SourceFile } from './text.ts';
+import type { Token } from './token.ts';
+
+/** `Object.freeze` protects an object's own properties, and `as const` the nested ones too. */
+type Immutability = 'shallow' | 'deep';
 
 export type Value =
-  | { readonly kind: 'text'; readonly fragments: readonly Fragment[]; readonly isNumber?: true }
-  | { readonly kind: 'list'; readonly items: readonly Value[] }
+  | {
+      readonly kind: 'text';
+      readonly fragments: readonly Fragment[];
+      readonly isNumber?: true;
+      /** Marks an empty string, which has no fragment to mark as a guess. */
+      readonly isDoubtful?: true;
+    }
+  | {
+      readonly kind: 'list';
+      readonly items: readonly Value[];
+      /** Whatever is computed from it is doubtful too. */
+      readonly isDoubtful?: true;
+      readonly immutability?: Immutability;
+    }
   /** An object literal, or the exports of a module. */
-  | { readonly kind: 'members'; readonly getMember: (name: string) => Value }
+  | {
+      readonly kind: 'members';
+      readonly getMember: (name: string) => Value;
+      readonly immutability?: Immutability;
+    }
   | {
       readonly kind: 'function';
       readonly parameters: readonly string[];
       readonly body: TokenPosition;
       readonly closureScope: Scope;
+      readonly isDoubtful?: true;
     }
   | { readonly kind: 'unknown' };
 
+/**
+ * Controls which imports the evaluator follows to resolve a name. With `scripts`, it only opens the few imported files
+ * that may contain a script. With `all`, it follows every import. `exact` is like `all`, but never guesses a value.
+ */
+export type ImportMode = 'scripts' | 'all' | 'exact';
+
+/** A value, and the index of the token after it. */
+export interface EvaluationResult {
+  readonly value: Value;
+  readonly nextIndex: number;
+}
+
+/** The operations that the parts of the evaluator share. */
+export interface Evaluator {
+  readonly isExact: boolean;
+  evaluateExpression(tokens: readonly Token[], start: number, scope: Scope): EvaluationResult;
+  /** Evaluates the items between the bracket at `start` and its counterpart. */
+  evaluateArray(tokens: readonly Token[], start: number, scope: Scope): EvaluationResult;
+  doubt(value: Value): Value;
+  readonly names: {
+    resolveName(name: string, offset: number, scope: Scope): Value;
+    importFile(name: string | undefined, from: SourceModule): Value;
+  };
+}
+
 export interface Scope {
+  readonly evaluator: Evaluator;
   readonly sourceModule: SourceModule;
   /** The arguments of the function being evaluated, by parameter name. */
   readonly argumentsByName: ReadonlyMap<string, Value>;
@@ -24,13 +71,39 @@ export interface Scope {
   readonly referenceDepth: number;
 }
 
+/** The maximum depth of names that refer to other names. Anything deeper is unknown, as is a circular definition. */
+export const MAX_REFERENCE_DEPTH = 30;
 export const UNKNOWN: Value = { kind: 'unknown' };
 /** A string with more pieces than this is treated as unknown. */
 const MAX_FRAGMENTS = 2000;
 
 export function concatenate(parts: readonly (readonly Fragment[])[]): Value {
-  const fragments = parts.flat().filter((fragment) => fragment.kind === 'unknown' || fragment.value !== '');
+  const fragments = parts
+    .flat()
+    .filter((fragment) => fragment.kind === 'unknown' || fragment.value !== '' || fragment.isGuess);
   return fragments.length > MAX_FRAGMENTS ? UNKNOWN : { kind: 'text', fragments };
+}
+
+/** Converts a value to string pieces. An unknown value becomes one piece that holds its source expression. */
+export function toFragments(
+  value: Value,
+  [first, last]: readonly [Token | undefined, Token | undefined],
+  scope: Scope,
+): readonly Fragment[] {
+  const { sourceModule } = scope;
+  const offset = first?.start ?? 0;
+  if (value.kind === 'text')
+    return value.isDoubtful
+      ? [{ kind: 'known', value: '', file: sourceModule.file, start: offset, isGuess: true }]
+      : value.fragments;
+  return [
+    {
+      kind: 'unknown',
+      expression: sourceModule.file.source.slice(offset, last?.end ?? offset),
+      file: sourceModule.file,
+      offset,
+    },
+  ];
 }
 
 /** Appends a line break to a string. */
@@ -138,10 +211,14 @@ function isBlank(fragments: readonly Fragment[]): boolean {
 export function pickAlternative(a: Value, b: Value): Value {
   const texts = [a, b].flatMap((value) => (value.kind === 'text' ? [value.fragments] : []));
   const taken = texts.find((fragments) => !isBlank(fragments)) ?? texts[0];
-  return taken === undefined ? UNKNOWN : { kind: 'text', fragments: taken.map(markAsGuess) };
+  if (taken === undefined) return UNKNOWN;
+  const isNumber = [a, b].some(
+    (value) => value.kind === 'text' && value.isNumber && value.fragments === taken,
+  );
+  return { kind: 'text', fragments: taken.map(markAsGuess), ...(isNumber && { isNumber }) };
 }
 
-function markAsGuess(fragment: Fragment): Fragment {
+export function markAsGuess(fragment: Fragment): Fragment {
   return fragment.kind === 'known' ? { ...fragment, isGuess: true } : fragment;
 }
 

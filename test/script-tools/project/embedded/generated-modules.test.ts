@@ -1,0 +1,231 @@
+/** Compares the evaluator with Node on generated modules. A script is shipped with Node's text or not at all, and is recognised either way. */
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are programs in strings
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { selectScripts } from '../../../../src/script-tools/project/embedded/embedded-script.ts';
+import { Project, readEmbeddedScript } from '../../../../src/script-tools/project/project.ts';
+import { enterProject } from '../../../support/temporary-project.ts';
+
+const scriptWith = (value: string): string => `\`return redis.call('SET', KEYS[1], '\${${value}}')\``;
+
+function evaluate(source: string, expression = 'S', name = 'S') {
+  const real: string = new Function('exports', 'external', `${source}; return ${expression};`)(
+    {},
+    changeEverything,
+  );
+  const project = new Project(new Map([['a.js', source]]), '.');
+  const shipped = selectScripts(project.scripts, name)
+    .map((script) => script.evaluateExactly(name))
+    .flatMap(({ dynamicFragments, text }) => (dynamicFragments.length === 0 ? [text] : []));
+  return { real, shipped, isRecognised: project.findMatchingScripts(real).length > 0 };
+}
+
+/** Plays a function from another module. */
+function changeEverything(object: Record<string, unknown>): void {
+  for (const [key, value] of Object.entries(object))
+    if (typeof value === 'object') changeEverything(value as typeof object);
+    else object[key] = 7;
+}
+
+/** `§` is the initial value, `@` the place that holds it, and `¤` the object that owns that place. */
+const HOLDERS: readonly (readonly [declaration: string, place: string, owner: string])[] = [
+  ['let P = §', 'P', ''],
+  ['var P = §', 'P', ''],
+  ['let first = 0, P = §', 'P', ''],
+  ['const O = { P: § }', 'O.P', 'O'],
+  ["const O = { inner: { 'P': § } }", 'O.inner.P', 'O.inner'],
+  ['class O { static P = §; }', 'O.P', 'O'],
+  ['class O { static all = { P: § }; }', 'O.all.P', 'O.all'],
+];
+const WRITES = [
+  ...['=', '+=', '-=', '*=', '/=', '%=', '**=', '<<=', '>>=', '>>>=', '&=', '|=', '^=', '&&='].map(
+    (each) => `@ ${each} 3`,
+  ),
+  ...[
+    '@++',
+    '--@',
+    '(@) = 7',
+    '@ = @ + 7',
+    '[@] = [7]',
+    '[, [@]] = [0, [7]]',
+    '[...@] = [7]',
+    '[@ = 7] = []',
+  ],
+  ...[
+    '({ x: @ } = { x: 7 })',
+    '({ x: { y: @ } } = { x: { y: 7 } })',
+    'for (@ of [7]);',
+    'for (@ in { x: 1 });',
+    'for ([@] of [[7]]);',
+  ],
+  ...['`${@ = 7}`', 'Date ? (@ = 7) : 0', '0, @ = 7'],
+];
+const VARIABLE_WRITES = ['({ P } = { P: 7 })', "eval('P = 7')"];
+const OWNER_WRITES = [
+  ...[
+    'delete @',
+    "¤['P'] = 7",
+    "¤['p'.toUpperCase()] = 7",
+    '(¤).P = 7',
+    'Object.assign(¤, { P: 7 })',
+    "Reflect.set(¤, 'P', 7)",
+  ],
+  ...[
+    "Object.defineProperty(¤, 'P', { value: 7 })",
+    '{ const alias = ¤; alias.P = 7; }',
+    'Date ? Object.assign(¤, { P: 7 }) : 0',
+  ],
+  ...[
+    '{ const set = (target) => { target.P = 7; }; set(¤); }',
+    '{ ¤.set = function () { this.P = 7; }; ¤.set(); }',
+  ],
+  ...['[¤][0].P = 7', '{ const box = { it: ¤ }; box.it.P = 7; }', 'for (const each of [¤]) each.P = 7'],
+];
+const CONTEXTS = ['%', 'if (Date) %', 'try { % } finally {}', 'change(); function change() { % }'];
+const READS = [
+  '',
+  'String(@)',
+  'const copy = @',
+  'const table = {}; table[@] = 1',
+  'if (@ === 1) {}',
+  'exports.other = @',
+];
+const OWNER_READS = [
+  '¤.other = 1',
+  'Object.keys(¤)',
+  'const copy = { ...¤ }',
+  'const alias = ¤',
+  'function read(it) { return it.P; } read(¤)',
+  'exports.owner = ¤',
+];
+
+describe.each(HOLDERS)('%s', (declaration, place, owner) => {
+  const fill = (statement: string, initial: string) =>
+    `${declaration}; ${statement};`.replace('§', initial).replaceAll('@', place).replaceAll('¤', owner);
+  const writes = [...WRITES, ...(owner ? OWNER_WRITES : VARIABLE_WRITES)].flatMap((write) =>
+    CONTEXTS.map((context) => context.replace('%', write)),
+  );
+
+  it('is a wildcard in a script after any change', () => {
+    const wrong = writes.filter((write) => {
+      const { shipped, isRecognised } = evaluate(`${fill(write, '20')} const S = ${scriptWith(place)}`);
+      return shipped.length > 0 || !isRecognised;
+    });
+    expect(wrong).toEqual([]);
+  });
+
+  it("doesn't ship the script that it held before a change", () => {
+    const wrong = writes.filter((write) => {
+      const { real, shipped } = evaluate(fill(write, scriptWith('20')), `String(${place})`, 'P');
+      return shipped.some((text) => text !== real);
+    });
+    expect(wrong).toEqual([]);
+  });
+
+  it.each([...READS, ...(owner ? OWNER_READS : [])])('stays exact after %j', (read) => {
+    for (const { real, shipped } of [
+      evaluate(`${fill(read, '20')} const S = ${scriptWith(place)}`),
+      evaluate(fill(read, scriptWith('20')), place, 'P'),
+    ])
+      expect(shipped).toEqual([real]);
+  });
+});
+
+it.each([
+  ['const O = { P: 1 }; external(O)', 'O.P'],
+  ['const O = Object.freeze({ inner: { P: 1 } }); external(O)', 'O.inner.P'],
+  ['const O = { inner: { P: 1 } }; const { inner } = O; inner.P = 2', 'O.inner.P'],
+  ['const O = { P: 1, get P() { return 2; } }', 'O.P'],
+  ['class O { static P = 1; static { this.P = 2; } }', 'O.P'],
+  ['var P = 1; if (Date) { var P = 2; }', 'P'],
+  ["let P = ''; if (Date) { P = 'a'; }", 'P'],
+  ['let f = () => 1; if (Date) { f = () => 2; }', 'f()'],
+  ["const P = 'a', O = { P }; O.P += 'b'", 'O.P'],
+  ...['L.push(3)', 'L.length = 1', 'L[0] = 3', 'external(L)', 'L.reverse()'].map((change) => [
+    `const L = [1, 2]; ${change}`,
+    "L.join(':')",
+  ]),
+])('after %s, %s is a wildcard', (setup, value) => {
+  expect(evaluate(`${setup}; const S = ${scriptWith(value)}`)).toMatchObject({
+    shipped: [],
+    isRecognised: true,
+  });
+});
+
+it('never computes another value than Node for a random expression', () => {
+  const { expression } = fc.letrec<{ expression: string }>((tie) => ({
+    expression: fc.oneof(
+      { maxDepth: 4 },
+      fc.constantFrom('6', '60', '1_000', '1e3', '0x10', '.5', '(-2)', '0', 'N', "'3'", 'twice(4)'),
+      fc
+        .tuple(
+          tie('expression'),
+          fc.constantFrom(...'+ + - * * / % ** << >> | < || &&'.split(' ')),
+          tie('expression'),
+        )
+        .map((parts) => parts.join(' ')),
+      fc
+        .tuple(
+          fc.constantFrom(
+            '(#)',
+            'String(#)',
+            '(#).toString()',
+            '(#).toString(2)',
+            '`${#}`',
+            'twice(#)',
+            '(N ? # : 1)',
+          ),
+          tie('expression'),
+        )
+        .map(([form, inner]) => form.replace('#', inner)),
+    ),
+  }));
+  let exactCount = 0;
+  fc.assert(
+    fc.property(expression, (value) => {
+      const { real, shipped, isRecognised } = evaluate(
+        `const N = 7, twice = (n) => n * 2; const P = ${value}; const S = ${scriptWith('P')}`,
+      );
+      expect([isRecognised, shipped.filter((text) => text !== real)]).toEqual([true, []]);
+      exactCount += shipped.length;
+    }),
+    { numRuns: 1000 },
+  );
+  expect(exactCount).toBeGreaterThan(500);
+});
+
+it("gives each of a factory's scripts its own text, and refuses a variant that it can't compute", () => {
+  const made = evaluate(
+    `const make = (s) => ${scriptWith('s * 1000')}; const FIRST = make(1); const S = make(60)`,
+  );
+  expect(made.shipped).toEqual([made.real]);
+  expect(
+    evaluate(`const FIRST = ${scriptWith('1')}; const S = FIRST.replace(/\\bSET\\b/g, 'APPEND')`).shipped,
+  ).toEqual([]);
+});
+
+it.each([
+  ['b.mjs', 'export const O = { P: 6 * 60 };', '', true],
+  ['b.mjs', 'export const O = { P: 1 };', 'O.P = 2;', false],
+  ['b.mjs', 'export let O = { P: 1 }; O = { P: 2 };', '', false],
+  ['b.mjs', "const O = { P: 1 }; export * from './c.mjs';", '', true],
+  ['b.cjs', 'const O = { P: 1 }; module.exports = { O };', '', true],
+  ['b.cjs', 'const O = { P: 1 }, other = { P: 2 }; module.exports = { O: other };', '', true],
+  ['b.cjs', 'exports.O = exports.other = void 0; exports.O = { P: 1 };', '', true],
+  ['b.cjs', 'exports.O = { P: 1 }; exports.O.P = 2;', '', false],
+])(
+  'with an import from %s, %j, followed by %j, the script is exact: %s',
+  async (file, source, change, isExact) => {
+    enterProject({
+      'a.mjs': `import { O } from './${file}'; ${change} export const S = ${scriptWith('O.P')};`,
+      [file]: source,
+      'c.mjs': 'export const O = { P: 3 };',
+    });
+    const { S } = await import(pathToFileURL(resolve('a.mjs')).href);
+    const read = readEmbeddedScript({ file: 'a.mjs', name: 'S' }, false);
+    if (isExact) expect((await read).text).toBe(S);
+    else await expect(read).rejects.toThrow('only known at run time');
+  },
+);
