@@ -7,10 +7,11 @@
  * bun --preload tidelock/lua-loader src/app.ts
  * ```
  */
-import { type EsbuildPlugin, luaForEsbuild } from './script-tools/script-module/bundler-plugin.ts';
+import { createBunPlugin } from './script-tools/script-module/bun-plugin.ts';
+import type { EsbuildPlugin } from './script-tools/script-module/bundler-plugin.ts';
 import { registerLuaHooks } from './script-tools/script-module/node-hooks.ts';
 
 // Bun accepts Node's module hooks, but never calls them.
 const { Bun } = globalThis as { Bun?: { plugin(plugin: EsbuildPlugin): void } };
 if (Bun === undefined) registerLuaHooks();
-else Bun.plugin(luaForEsbuild({ declarations: false }));
+else Bun.plugin(createBunPlugin());

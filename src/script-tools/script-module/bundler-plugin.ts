@@ -106,7 +106,7 @@ export function createIncludeTrackingPlugin(): RollupPlugin {
   return plugin;
 }
 
-interface EsbuildBuild {
+export interface EsbuildBuild {
   /** Undefined or empty in Bun. */
   readonly esbuild?: { readonly version?: string };
   /** Bun's runtime has the same plugin interface, but lacks this. */

@@ -2,7 +2,9 @@
 import nodeModule, { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
 import { LuaImporter, readImportedScript } from './lua-import.ts';
+import { findWatcher, type WatchFile } from './watcher.ts';
 
 type LoadHook = (
   url: string,
@@ -12,7 +14,7 @@ type LoadHook = (
 
 /** The parts of `node:module` that depend on Node's version. */
 interface NodeModuleHooksApi {
-  register?(url: URL): void;
+  register?(url: URL, options?: object): void;
   registerHooks?(hooks: { readonly load: LoadHook }): void;
 }
 
@@ -32,15 +34,14 @@ function hasReliableSynchronousHooks(): boolean {
   return since === undefined ? major > 25 : (minor - since[0] || patch - since[1]) >= 0;
 }
 
-function createCompiler(): (path: string, kind: 'module' | 'commonjs') => string {
+export function createCompiler(watch?: WatchFile): (path: string, kind: 'module' | 'commonjs') => string {
   let importer: LuaImporter | undefined;
-  // An application must not write declaration files into its own deployment.
-  return (path, kind) =>
-    (importer ??= new LuaImporter(process.cwd(), { declarations: false })).load(
-      path,
-      readImportedScript(path),
-      kind,
-    );
+  return (path, kind) => {
+    watch?.(path);
+    // An application must not write declaration files into its own deployment.
+    importer ??= new LuaImporter(process.cwd(), { declarations: false });
+    return importer.load(path, readImportedScript(path, watch), kind);
+  };
 }
 
 /** Creates a `load` hook, which works both as a synchronous and as an asynchronous one. */
@@ -55,7 +56,8 @@ export function createLoadHook(compile = createCompiler()): LoadHook {
 /** @throws Error if this version of Node has no module hooks */
 export function registerLuaHooks(): void {
   const require = createRequire(import.meta.url);
-  const compile = createCompiler();
+  const watch = findWatcher(process);
+  const compile = createCompiler(watch);
   // Not enumerable, or `require('./buy')` would start to find buy.lua.
   Object.defineProperty(require.extensions, '.lua', {
     configurable: true,
@@ -69,6 +71,19 @@ export function registerLuaHooks(): void {
   else if (hooks.register !== undefined)
     hooks.register(
       pathToFileURL(join(dirname(require.resolve('tidelock/package.json')), 'dist/lua-loader-hooks.js')),
+      watch && connectHookThread(watch),
     );
   else throw new Error(`tidelock/lua-loader requires Node 20.6 or later, but this is ${process.version}`);
+}
+
+/** Only the main thread can reach the watcher. Returns the options of `register` that give the hooks' thread a port to it. */
+function connectHookThread(watch: WatchFile): object {
+  const { port1, port2 } = new MessageChannel();
+  port1.on('message', watch).unref();
+  // An invalid script stops the process before its messages are delivered.
+  process.once('exit', () => {
+    for (let next = receiveMessageOnPort(port1); next; next = receiveMessageOnPort(port1))
+      watch(next.message);
+  });
+  return { data: port2, transferList: [port2] };
 }
