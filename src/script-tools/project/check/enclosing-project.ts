@@ -76,13 +76,20 @@ export function fileNameToPattern(name: string): string {
   return name.replace(/[^\w-]/g, '.');
 }
 
-/** Returns the nearest directory with a marker, or else `start`. Shared directories, such as a home, aren't projects. */
+/** Returns the nearest directory with a marker, or else `start`. */
 function findRoot(start: string): string | undefined {
-  const isShared = (directory: string): boolean =>
-    [homedir(), tmpdir(), dirname(directory)].includes(directory);
+  return findMarkedDirectory(start) ?? (isShared(start) ? undefined : start);
+}
+
+export function findMarkedDirectory(start: string, markers = ROOT_MARKERS): string | undefined {
   for (let directory = start; !isShared(directory); directory = dirname(directory))
-    if (ROOT_MARKERS.some((name) => existsSync(join(directory, name)))) return directory;
-  return isShared(start) ? undefined : start;
+    if (markers.some((name) => existsSync(join(directory, name)))) return directory;
+  return undefined;
+}
+
+/** Shared directories, such as a home, aren't projects. */
+function isShared(directory: string): boolean {
+  return [homedir(), tmpdir(), dirname(directory)].includes(directory);
 }
 
 function findCodeFiles(root: string): readonly string[] {

@@ -4,6 +4,7 @@ import { findNameUses, type NameUse } from '../../../lint/editor/name-use.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { locationOf, type Span } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
+import { type RelatedCode, readRelatedCode } from '../project/related-code.ts';
 import { type Script, spanOf } from '../project/script.ts';
 import { declarationAt, nameRange } from './definition.ts';
 
@@ -17,19 +18,15 @@ export interface VariableUses {
   readonly selectedVariableUses: readonly NameUse[];
 }
 
-/**
- * Finds all uses of the variable at a position, in every script that contains its declaration. If the variable is
- * declared in an included file, every script that includes the file is searched.
- */
-export async function findOccurrences(
-  position: FilePlace,
+/** Finds all uses of a variable, in each of the scripts that contains its declaration. */
+export function findOccurrences(
+  declared: Span,
+  { scripts }: RelatedCode,
   project: Project,
-): Promise<readonly VariableUses[]> {
-  const declared = await declarationAt(position, project);
-  if (declared === undefined) return [];
-  const scripts = await project.scriptsForFile(declared.start.file);
+): readonly VariableUses[] {
   return scripts.flatMap((script) => {
     const at = script.offsetAt(declared.start);
+    if (at === undefined) return [];
     const allUses = findNameUses(script.text, project.sandboxes);
     const selectedVariableUses = allUses.filter(({ variable }) => variable.at === at);
     return selectedVariableUses.length === 0 ? [] : [{ script, allUses, selectedVariableUses }];
@@ -45,6 +42,8 @@ export function spansOf(found: readonly VariableUses[]): readonly Span[] {
 }
 
 export async function references(position: FilePlace, project: Project): Promise<readonly Location[]> {
-  const spans = spansOf(await findOccurrences(position, project));
+  const declared = await declarationAt(position, project);
+  if (declared === undefined) return [];
+  const spans = spansOf(findOccurrences(declared, readRelatedCode(declared.start.file, project), project));
   return spans.map((span) => locationOf(span, project.files.uriOf(span.start.file)));
 }

@@ -1,15 +1,18 @@
-/** Renames a local variable everywhere, unless the new name would shadow or be shadowed by another variable. */
+/** Renames every use of a local variable, or refuses. */
 import { ErrorCodes, ResponseError, type TextEdit, type WorkspaceEdit } from 'vscode-languageserver/node';
 import { TOKEN_BY_KEYWORD } from '../../../../vm/code/token.ts';
 import { findNameUses, type NameUse } from '../../../lint/editor/name-use.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
+import { readRelatedCode } from '../project/related-code.ts';
+import { declarationAt } from './definition.ts';
 import { findOccurrences, spansOf, type VariableUses } from './reference.ts';
+import { findRenameObstacle } from './rename-obstacle.ts';
 
 /**
- * @throws ResponseError if the new name is invalid or conflicts with another variable, or if there is no local variable
- * here
+ * @throws ResponseError if the new name is invalid or conflicts with another variable, if there is no local variable
+ * here, or if a use might be missed
  */
 export async function rename(
   place: FilePlace,
@@ -18,8 +21,12 @@ export async function rename(
 ): Promise<WorkspaceEdit | undefined> {
   if (!/^[A-Za-z_]\w*$/.test(name) || TOKEN_BY_KEYWORD.has(name))
     throw renameError(`'${name}' is not a valid Lua identifier`);
-  const found = await findOccurrences(place, project);
-  if (found.length === 0) throw renameError('only local variables can be renamed');
+  const declared = await declarationAt(place, project);
+  if (declared === undefined) throw renameError('only local variables can be renamed');
+  const code = readRelatedCode(declared.start.file, project);
+  const found = findOccurrences(declared, code, project);
+  const obstacle = findRenameObstacle(found, name, code, project.sandboxes);
+  if (obstacle !== undefined) throw renameError(obstacle);
   for (const each of found)
     if (!preservesBindings(each, name, project))
       throw renameError(`renaming to '${name}' would conflict with another variable of that name`);

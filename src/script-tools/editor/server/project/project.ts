@@ -1,10 +1,11 @@
 /** The editor's workspace: finds the scripts at a position, and the lint configuration that applies to each file. */
 import { statSync } from 'node:fs';
-import { dirname, isAbsolute } from 'node:path';
+import { dirname, isAbsolute, resolve } from 'node:path';
 import { describeSystemError } from '../../../../base/system-error.ts';
 import { readExpandedSync } from '../../../../embedded/scripting/include/expand.ts';
 import { makeSandboxes, type Sandboxes } from '../../../lint/sandbox/globals.ts';
 import { Linters } from '../../../project/check/config-file.ts';
+import { findMarkedDirectory } from '../../../project/check/enclosing-project.ts';
 import { LuaIndex } from '../../../project/check/lua-index.ts';
 import type { EmbeddedScript } from '../../../project/embedded/embedded-script.ts';
 import { readEmbeddedScripts } from '../../../project/embedded/read-source-files.ts';
@@ -101,6 +102,15 @@ export class Project {
       if (offset !== undefined) return { script, offset };
     }
     return undefined;
+  }
+
+  /** Returns the directories whose files may use a file: the workspace folders, or else its repository or package. */
+  rootsFor(path: string): readonly string[] {
+    if (!isAbsolute(path)) return [];
+    if (this.#workspaceFolders.includes(this.#directoryOf(path))) return this.#workspaceFolders;
+    const start = resolve(dirname(path));
+    const root = findMarkedDirectory(start, ['.git']) ?? findMarkedDirectory(start);
+    return root === undefined ? this.#workspaceFolders : [...this.#workspaceFolders, root];
   }
 
   #directoryOf(path: string): string {

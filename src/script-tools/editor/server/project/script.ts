@@ -8,11 +8,13 @@ import {
 import { placeholderCode } from '../../../lint/syntax/placeholder.ts';
 import { assembleScript } from '../../../project/embedded/assembled-script.ts';
 import type { EmbeddedScript } from '../../../project/embedded/embedded-script.ts';
-import type { FilePlace } from '../../../project/embedded/text.ts';
+import type { FilePlace, Fragment } from '../../../project/embedded/text.ts';
 import type { Span } from './location.ts';
 
 export interface Script {
   readonly text: string;
+  /** The strings that it is assembled from. Undefined for a Lua file. */
+  readonly fragments?: readonly Fragment[];
   /** Returns the file position of the character at an offset. */
   positionOf(offset: number): FilePlace;
   /** Returns the offset of a file position, or undefined if the position is outside the script. */
@@ -38,7 +40,7 @@ export function fromLuaFiles(script: ExpandedScript): Script {
 
 /** Builds the script that is embedded in the strings of a source file. */
 export function fromEmbeddedScript({ fragments }: EmbeddedScript): Script {
-  return assembleScript(fragments, placeholderCode);
+  return { ...assembleScript(fragments, placeholderCode), fragments };
 }
 
 /** Maps a range in a script to a range in the user's file. */
