@@ -1,5 +1,6 @@
 /** The `play` subcommand and its options. */
 import type { Command } from 'commander';
+import { REDIRECT_DESCRIPTION } from '../exec/test-run.ts';
 import { createBeforeOption, createDataOption } from '../terminal/data-option.ts';
 import { parsePort } from '../terminal/port.ts';
 import { isDirectory, type PlayOptions, play } from './play.ts';
@@ -17,6 +18,11 @@ export function addPlayCommand(program: Command): void {
     )
     .addOption(createDataOption())
     .addOption(createBeforeOption())
+    .option(
+      '--script <name>',
+      'with a command: capture only scripts that have this file, function or constant name, or contain this text',
+    )
+    .option('--redirect', `with a command: ${REDIRECT_DESCRIPTION}`)
     .option('-l, --last', 'reopen the script call that was captured the last time you passed a command')
     .option('-p, --port <port>', 'port to listen on at 127.0.0.1; 0 picks a free one', parsePort, 0)
     .passThroughOptions() // Options that follow a command belong to that command.

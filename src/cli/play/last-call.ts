@@ -51,13 +51,27 @@ function runToEnd(script: ScriptDebugger): void {
 /** The file in which the captured call is saved for `tidelock play --last`. */
 const LAST_CALL_FILE = join('node_modules', '.cache', 'tidelock', 'last-call.json');
 
+export interface CaptureOptions {
+  /** Selects the scripts to capture, as in `tidelock debug`. */
+  readonly script?: string;
+  readonly redirect?: boolean;
+}
+
 /**
  * @param root the project directory
  * @throws Error if the command called no script
  */
-export async function captureLastCall(command: readonly string[], root = '.'): Promise<Project> {
+export async function captureLastCall(
+  command: readonly string[],
+  root = '.',
+  { script, redirect }: CaptureOptions = {},
+): Promise<Project> {
   const watcher = new CallCapturer();
-  const { explanation } = await runDebugged(command, watcher, { cwd: root });
+  const { explanation } = await runDebugged(command, watcher, {
+    cwd: root,
+    script,
+    servers: { redirect, lacksPortOption: true },
+  });
   const { capturedCall } = watcher;
   if (capturedCall === undefined) throw new Error(explanation ?? 'No script was called.');
   console.log(

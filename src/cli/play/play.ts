@@ -14,13 +14,13 @@ import { isScript } from '../debug/target/script-argument.ts';
 import { openEngine } from '../debug/target/target.ts';
 import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
 import { datasetOf } from './dataset.ts';
-import { captureLastCall, readSavedCall } from './last-call.ts';
+import { type CaptureOptions, captureLastCall, readSavedCall } from './last-call.ts';
 import { type PageOptions, type PageRequest, type PageResponse, servePage } from './page-server.ts';
 import { ProjectFiles } from './project-files.ts';
 import { formatArguments } from './quote-argument.ts';
 import { guessSampleInput } from './sample-input.ts';
 
-export interface PlayOptions extends DataOptions {
+export interface PlayOptions extends DataOptions, CaptureOptions {
   readonly port: number;
   /** Reopens the call that `tidelock play <command>` captured last. */
   readonly last?: boolean;
@@ -60,11 +60,13 @@ export async function createRequestHandler(
   const { data, before, last = false } = options;
   const hasData = data !== undefined || before !== undefined;
   const isCommand = argument !== undefined && !isDirectory(argument) && !isScript(argument);
+  if ((options.script !== undefined || options.redirect) && (last || !isCommand))
+    throw new Error('--script and --redirect need a command, as in tidelock play --script limit npm test');
   if (argument === undefined && !hasData && !last) return undefined;
   if (hasData && (last || isCommand))
     throw new Error('a captured script call has its own data: remove --data and --before');
   if (last || isCommand) {
-    const call = last ? readSavedCall() : await captureLastCall(operands);
+    const call = last ? readSavedCall() : await captureLastCall(operands, '.', options);
     return async (asked) => respondWithProject(asked, call);
   }
   const { files, input } = await resolveScripts(operands, hasData);

@@ -42,10 +42,10 @@ async function actAsCommandLine(): Promise<void> {
   });
 }
 
-it('suggests tidelock exec if no script ran, because play has no --redirect', async () => {
+it('suggests only --redirect if no script ran, because the --port of play is that of its page', async () => {
   await actAsCommandLine();
   await expect(captureLastCall([process.execPath, '--version'], directory)).rejects.toThrow(
-    'Connect your tests to REDIS_URL, or put "npx tidelock exec --redirect --" before the command.',
+    'Connect your tests to REDIS_URL, or add --redirect.',
   );
 });
 
@@ -66,4 +66,15 @@ it('captures the last failed call with its data, file and caller, so that the pl
     reply: '(error) EMPTY bob b',
     commands: [{ commandText: 'DECR bucket', reply: '-1' }],
   });
+});
+
+it('captures the script that --script selects, from a client that --redirect connects', async () => {
+  await actAsCommandLine();
+  const program = `const redis = new (require(${JSON.stringify(fromHere('../../../node_modules/ioredis'))}))('redis://cache.invalid');
+    redis.eval('return "wanted"', 0).then(() => redis.eval('return "later"', 0)).finally(() => redis.disconnect())`;
+  const found = await captureLastCall([process.execPath, '-e', program], directory, {
+    script: 'wanted',
+    redirect: true,
+  });
+  expect(found.input?.script).toBe('return "wanted"');
 });
