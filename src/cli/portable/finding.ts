@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { type ByteString, fromText, toText } from '../../base/bytes.ts';
-import { hashTagOf } from '../../base/cluster/hash-slot.ts';
+import { hashSlotOf, hashTagOf } from '../../base/cluster/hash-slot.ts';
 import { isFixedByHashTag, suggestFix } from '../../embedded/portable/explanation.ts';
 import {
   findWithWorstVerdict,
@@ -134,7 +134,8 @@ export function findingsOf(scripts: CheckedScripts, locate: ScriptLocator): read
     const rule = mainRuleOf(others.predictions);
     if (rule === undefined) return [];
     const { declaredKeys, key } = others;
-    const keys = key === undefined ? declaredKeys : [...declaredKeys.slice(0, 1), key];
+    const offender = key ?? findKeyInOtherSlot(declaredKeys);
+    const keys = offender === undefined ? declaredKeys : [...declaredKeys.slice(0, 1), offender];
     const fix = describeFix(
       rule,
       [...new Set(keys)].flatMap((each) => taggedKeys.get(each) ?? []),
@@ -176,7 +177,7 @@ function mainRuleOf(predictions: PredictionsByTarget): PortabilityRule | undefin
 }
 
 function checkScript(
-  { source, flags, uses }: RecordedScript,
+  { source, flags, uses, keyGroups }: RecordedScript,
   targets: readonly Target[],
 ): readonly CheckedLine[] {
   const code = blankCommentsAndStrings(source);
@@ -192,12 +193,27 @@ function checkScript(
         use.line === 0 ? !/\.\s*call\b/.test(code) : /\bpcall\b/.test(lines[use.line - 1] ?? '');
       const predictFor = (target: Target): Prediction =>
         isReached(target) ? predictResponse(target, { ...use, flags, sha, usesPcall }) : { verdict: 'ok' };
-      return checkedLineOf(use, predictFor, targets);
+      return checkedLineOf(withOffendingKey(use, keyGroups), predictFor, targets);
     }),
     ...findRedisMemberCalls(lines).map((use) =>
       checkedLineOf(use, (target) => checkRedisApiMember(target, use.command), targets),
     ),
   ];
+}
+
+export function findKeyInOtherSlot(keys: readonly ByteString[]): ByteString | undefined {
+  return keys.find((key) => hashSlotOf(key) !== hashSlotOf(keys[0]!));
+}
+
+/** A use only records a call's first keys, which may all be in one slot. The call's group contains the others. */
+function withOffendingKey(use: RecordedUse, groups: RecordedScript['keyGroups']): RecordedUse {
+  const { declared, touched } = use;
+  if (!touched.some(({ rule }) => rule === 'several-slots') || findKeyInOtherSlot(declared) !== undefined)
+    return use;
+  const offenders = groups
+    .filter((group) => declared.every((key) => group.includes(key)))
+    .flatMap((group) => findKeyInOtherSlot([...declared, ...group]) ?? []);
+  return { ...use, declared: [...declared, ...offenders.slice(0, 1)] };
 }
 
 function checkedLineOf(

@@ -14,6 +14,7 @@ import type { EmbeddedScript } from '../../script-tools/project/embedded/embedde
 import { compactScript } from '../../script-tools/project/embedded/match-script.ts';
 import { isSourceFile } from '../../script-tools/project/embedded/script-selector.ts';
 import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import type { MatchedFile } from '../../script-tools/project/file/match-files.ts';
 import {
   findScriptPackages,
   readPackageNameAndVersion,
@@ -121,7 +122,7 @@ function locateScripts(
     const [script] = findBestMatches(source, project);
     const files = sent.map((file): ScriptLocation => {
       const { path, lineMap } = file;
-      const firstLine = file === whole ? Math.min(...lineMap.values()) : undefined;
+      const firstLine = file === whole ? findFirstOwnLine(file, script, project) : undefined;
       const lineTextAt = (line: number): string => project.lineTextAt(path, line);
       const own =
         file === whole && script !== undefined && isSourceFile(path)
@@ -156,6 +157,20 @@ function locateScripts(
     ]);
   }
   return places;
+}
+
+/** Skips the fragments that a script shares with others, because findings on one line are merged. */
+function findFirstOwnLine(
+  { path, lineMap }: MatchedFile,
+  script: EmbeddedScript | undefined,
+  { scripts }: Project,
+): number {
+  const others = script === undefined ? [] : scripts.filter((other) => other !== script);
+  const shared = new Set(
+    others.flatMap(({ origins }) => origins.filter(({ file }) => file === path).map(({ line }) => line)),
+  );
+  const lines = [...lineMap.values()].sort((a, b) => a - b);
+  return lines.find((line) => !shared.has(line)) ?? lines[0]!;
 }
 
 const MAX_SCRIPT_PREVIEW_LENGTH = 40;

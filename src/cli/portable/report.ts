@@ -5,7 +5,7 @@ import type { Prediction } from '../../embedded/portable/predict-response.ts';
 import type { Evidence, Target, Verdict } from '../../embedded/portable/target/target-types.ts';
 import { type Annotation, formatAnnotation } from '../lint/github.ts';
 import { formatSarif, type SarifDiagnostic } from '../lint/sarif.ts';
-import type { Finding, ScriptResult } from './finding.ts';
+import { type Finding, findKeyInOtherSlot, type ScriptResult } from './finding.ts';
 
 export interface UnrunScript {
   /**
@@ -114,9 +114,13 @@ function formatHeading(finding: Finding): string {
 /** The maximum number of keys to list in a finding. */
 const MAX_LISTED_KEYS = 3;
 
+/** Lists the first keys, and always one that is in another slot than the first. */
 function formatKeys(keys: readonly ByteString[]): string {
+  const offender = findKeyInOtherSlot(keys);
+  const first = keys.slice(0, MAX_LISTED_KEYS);
+  const listed = offender === undefined || first.includes(offender) ? first : first.with(-1, offender);
   const more = keys.length > MAX_LISTED_KEYS ? ['and others'] : [];
-  return [...keys.slice(0, MAX_LISTED_KEYS).map((key) => toText(key) || '""'), ...more].join(', ');
+  return [...listed.map((key) => toText(key) || '""'), ...more].join(', ');
 }
 
 function formatTargetResponses(finding: Finding): string {

@@ -14,7 +14,11 @@ import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { readNamedScript } from '../../script-tools/project/named-script.ts';
 import { saveScripts } from '../../script-tools/project/origin/saved-scripts.ts';
 import { ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
-import { nameScript, withFunctionName } from '../../script-tools/project/origin/script-name.ts';
+import {
+  nameScript,
+  withDistinctNames,
+  withFunctionName,
+} from '../../script-tools/project/origin/script-name.ts';
 import type { DataOptions } from '../data/source.ts';
 import { isScript } from '../debug/target/script-argument.ts';
 import { openEngine } from '../debug/target/target.ts';
@@ -72,11 +76,12 @@ async function profileShellCommand(
   );
   const locator = new ScriptLocator('.');
   const packages = locator.findPackages(sources);
-  return costs.map((cost) => {
+  const located = costs.map((cost): LocatedCost => {
     const script = locator.locate(cost.source, packages.get(cost.source));
     const name = nameScript(script, cost.functionName);
     return { ...cost, name, originOf: (line) => script.originOf(line) };
   });
+  return withDistinctNames(located);
 }
 
 async function profileScript(

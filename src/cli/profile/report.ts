@@ -97,18 +97,17 @@ function describeVerdicts(cost: LocatedCost): readonly (readonly string[])[] {
 
 function listNotes(cost: LocatedCost): readonly string[] {
   const { growths, gaps, originOf } = cost;
-  const failing = growths.find(({ failsAtSize }) => failsAtSize !== undefined);
   const verdict = growths.some(grows) ? 'may grow in other ways too.' : 'growth unknown.';
   return [
     ...gaps
       .filter((gap, i) => i === 0 || gap === gaps.find(isSearchGap))
       .map((gap) => `${verdict} ${describeGap(gap, (line) => formatOrigin(originOf(line)))}`),
     ...(growths.some(grows) || gaps.length > 0 ? [] : describeUnreachedLoops(cost)),
-    ...(failing?.failsAtSize === undefined
-      ? []
-      : [
-          `fails with ${describeInputs(failing.causes)} at ${formatCount(failing.failsAtSize)}, and maybe earlier. tidelock fuzz shows why.`,
-        ]),
+    ...growths.flatMap(({ failure, causes }) =>
+      failure === undefined
+        ? []
+        : `fails with ${describeInputs(causes)} at ${formatCount(failure.size)}, and maybe earlier. ${formatOrigin(originOf(failure.line))}: ${failure.message}`,
+    ),
   ];
 }
 
@@ -123,14 +122,14 @@ function describeUnreachedLoops({ source, lines, originOf }: LocatedCost): reado
 }
 
 function describeGrowth(growth: Growth, { originOf, gaps }: LocatedCost): readonly string[] {
-  const { curve, causes, isSelfLimiting, failsAtSize = Infinity } = growth;
+  const { curve, causes, isSelfLimiting, failure } = growth;
   const degree = degreeOf(curve);
   const prefix = degree === 1 && gaps.some(isSearchGap) ? 'at least ' : '';
   const suffix = isSelfLimiting ? ' (kept small)' : '';
   return [
     degree === 0 ? 'flat' : `${prefix}${describeDegree(degree)} in ${describeInputs(causes)}${suffix}`,
     ...REPORTED_SIZES.map((size) =>
-      size >= failsAtSize ? 'fails' : formatEstimate(estimateMsAt(curve, size)),
+      size >= (failure?.size ?? Infinity) ? 'fails' : formatEstimate(estimateMsAt(curve, size)),
     ),
     formatOrigin(originOf(estimateLines(curve, REFERENCE_SIZE)[0]?.line ?? 1)),
   ];

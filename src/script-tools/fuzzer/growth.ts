@@ -2,8 +2,8 @@
  * Measures how the work of a call grows: replays it with larger inputs, and counts the work. Each input is enlarged alone,
  * and all of them together, with each variant of added members. Two small sizes show most of these to be flat.
  */
-import type { ByteString } from '../../base/bytes.ts';
-import type { Reply } from '../../base/reply.ts';
+import { type ByteString, bytes, toText } from '../../base/bytes.ts';
+import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
 import { elementsIn } from '../../embedded/engine/script/command-work.ts';
 import { hasKnownCost } from '../../embedded/engine/script/cost-coverage.ts';
@@ -62,8 +62,8 @@ export interface Growth extends Omit<Enlargement, 'size'> {
   readonly outputGrows: boolean;
   /** Whether the script keeps the collection small: once it is large, it adds nothing, as a rate limiter does, or trims it. */
   readonly isSelfLimiting: boolean;
-  /** The size at which the script failed, for example in `unpack`. */
-  readonly failsAtSize: number | undefined;
+  /** The error at the first size at which the script failed, for example in `unpack`. */
+  readonly failure: { readonly size: number; readonly line: number; readonly message: string } | undefined;
 }
 
 interface Replay extends Sample, Pick<EnlargedCall, 'keys' | 'maxSize'> {
@@ -160,7 +160,7 @@ export class GrowthMeter {
     const isSelfLimiting = growths.some((each) => each.isSelfLimiting);
     // Made-up members have no data of their own, so a script may skip the writes that it would make for real ones.
     const outputGrows = plainest?.outputGrows === true || trial.inputs.some(({ isInvented }) => isInvented);
-    return worst && { ...worst, isSelfLimiting, outputGrows };
+    return worst && { ...worst, isSelfLimiting, outputGrows, failure: findFailure(worst, growths) };
   }
 
   /**
@@ -301,11 +301,12 @@ export class GrowthMeter {
     const { call, inputs } = trial;
     const { ledger, searches, unlimitedTerms, degreeBySite } = this.#stateOf(call);
     const replays: Replay[] = [];
-    let failsAtSize: number | undefined;
+    let failure: Growth['failure'];
     let size: number | undefined = Math.max(1, ...inputs.map((each) => each.size));
     for (; size !== undefined && size <= (replays[0]?.maxSize ?? Infinity); size = nextSize(replays)) {
       const replay = this.#replay(trial, variant, size);
-      if (replay.run.outcome.kind === 'failed') failsAtSize = size;
+      const { outcome, line, reply } = replay.run;
+      if (outcome.kind === 'failed') failure = { size, line, message: describeFailure(reply) };
       if (!hasEnded(replay.run)) break;
       replays.push(replay);
       if (repeatsKnownGrowth(replays, unlimitedTerms)) {
@@ -332,7 +333,7 @@ export class GrowthMeter {
       ...findCause(last, curve, inputs),
       outputGrows: doesOutputGrow(replays),
       isSelfLimiting: variant === PLAIN_COPIES && first.addsMembers && limitsSize(replays),
-      failsAtSize,
+      failure,
     };
   }
 
@@ -393,6 +394,12 @@ export class GrowthMeter {
 }
 
 const siteIdOf = (call: ReplayableCall, site: string): string => `${site} ${scriptIdOf(call)}`;
+
+/** Removes the script's SHA1 and line numbers from an error reply, because reports show the file and line instead. */
+function describeFailure(reply: Reply): string {
+  const text = reply instanceof ErrorReply ? toText(bytes(reply.text)) : '';
+  return text.replace(/^ERR (?:user_\w+:\d+: )?| script: \w+, on @.*$/g, '');
+}
 
 const hasEnded = ({ outcome: { kind } }: Run): boolean => kind === 'returned' || kind === 'raised';
 
@@ -503,10 +510,16 @@ function sortByCost(growths: readonly Growth[]): readonly Growth[] {
 /** Returns the most expensive growth for each input of each script, the most expensive first. */
 export function rankGrowths(growths: readonly Growth[]): readonly Growth[] {
   const seen = new Set<string>();
-  return sortByCost(growths).filter(({ site, causes, call }) => {
+  const ranked = sortByCost(growths).filter(({ site, causes, call }) => {
     const ids = [site, siteIdOf(call, describeInputs(causes))];
     const isNew = !ids.some((id) => seen.has(id));
     for (const id of ids) seen.add(id);
     return isNew;
   });
+  return ranked.map((growth) => ({ ...growth, failure: findFailure(growth, growths) }));
+}
+
+/** Only the first measurement of an input goes on to the largest sizes, and it may not be the most expensive one. */
+function findFailure({ failure, site }: Growth, growths: readonly Growth[]): Growth['failure'] {
+  return failure ?? growths.find((each) => each.site === site && each.failure !== undefined)?.failure;
 }

@@ -247,3 +247,10 @@ it('says which segment it took for the ID, because the tests may vary another on
     'This assumes that "minute" identifies one user or queue.',
   );
 });
+
+it.each([0, 2, 3, 9])('names the one key of ten that is in another slot, at index %i', (index) => {
+  const keys = Array.from({ length: 10 }, (_, i) => (i === index ? 'offender' : `{queue}:${i}`));
+  const [heading] = report('text', 'cluster', { 'a.lua': { source: 'return 1', keys } }).split('\n');
+  expect(heading).toContain('offender');
+  expect(heading).toContain('{queue}:1');
+});

@@ -74,7 +74,8 @@ export class View {
 
   /** Prints the keys and arguments that the debugged command called the script with. */
   printCall(call: CallSummary): void {
-    for (const line of describeCall(call).split('\n')) this.print(this.#truncate(line), 'reason');
+    const text = describeCall(call, (list) => this.#truncate(list));
+    for (const line of text.split('\n')) this.print(line, 'reason');
   }
 
   /** Prints the script's output from redis.debug or redis.log. */
@@ -136,13 +137,16 @@ export class View {
     this.#printLastItems(commands, 'calls', (command) => this.printCommand(command));
   }
 
+  /** Shortens a long command in the middle, so that its reply stays visible. */
   printCommand({ commandText, reply }: ShownCommand): void {
-    this.print(this.#truncate(`${commandText} => ${reply}`));
+    const room = this.#width - ' => '.length;
+    const command = shortenMiddle(commandText, Math.max(room - reply.length, Math.ceil(room / 2)));
+    this.print(this.#truncate(`${command} => ${reply}`));
   }
 
-  /** Prints a Redis command and its reply, with the step and line that called it. */
+  /** Prints a Redis command and its reply in full, with the step and line that called it. */
   printCommandWithStep({ commandText, reply, step, line }: ShownCommand): void {
-    this.print(this.#truncate(`step ${step}, ${this.formatLineLocation(line)}: ${commandText} => ${reply}`));
+    this.print(`step ${step}, ${this.formatLineLocation(line)}: ${commandText} => ${reply}`);
   }
 
   /** Formats a script line's location, such as `line 3` or `lib.lua:3`. */
@@ -167,10 +171,19 @@ export class View {
     for (const item of items.slice(-MAX_PRINTED_ITEMS)) show(item);
   }
 
+  get #width(): number {
+    return this.#output.columns || DEFAULT_TERMINAL_WIDTH;
+  }
+
   #truncate(text: string): string {
-    const width = this.#output.columns || DEFAULT_TERMINAL_WIDTH;
+    const width = this.#width;
     return bytes(text.length <= width ? text : `${text.slice(0, width - 3)}...`);
   }
+}
+
+function shortenMiddle(text: string, width: number): string {
+  const half = Math.max(1, Math.floor((width - '...'.length) / 2));
+  return text.length <= width ? text : `${text.slice(0, half)}...${text.slice(-half)}`;
 }
 
 /**
@@ -208,8 +221,11 @@ interface ListedLine {
 type CallSummary = Pick<ForwardedCall, 'kind' | 'name' | 'keys' | 'args' | 'caller'>;
 
 /** Describes a script call with its keys and arguments. A second line names its caller, if that is known. */
-export function describeCall({ kind, name, keys, args, caller }: CallSummary): string {
-  const list = (args: readonly ByteString[]): string => args.map(quoteArgument).join(' ') || 'none';
+export function describeCall(
+  { kind, name, keys, args, caller }: CallSummary,
+  shorten = (list: string) => list,
+): string {
+  const list = (args: readonly ByteString[]): string => shorten(args.map(quoteArgument).join(' ')) || 'none';
   const what = kind === 'function' ? `the function ${stripVersionSuffix(name) ?? name}` : 'this script';
   const from = describeCaller(caller);
   return `Your program called ${what}. Keys: ${list(keys)}; arguments: ${list(args)}${from && `\n${from}`}`;

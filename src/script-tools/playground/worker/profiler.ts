@@ -62,7 +62,7 @@ export function profileInput(data: Engine, input: Input): ProfileResult | undefi
 }
 
 function plotGrowth(growth: Growth, searchGap: Gap | undefined): GrowthPlot {
-  const { curve, failsAtSize = Infinity } = growth;
+  const { curve, failure } = growth;
   const degree = degreeOf(curve);
   const data = describeInputs(growth.causes);
   const doubt = searchGap === undefined ? '' : ` ${describeGap(searchGap, (line) => `line ${line}`)}`;
@@ -72,10 +72,10 @@ function plotGrowth(growth: Growth, searchGap: Gap | undefined): GrowthPlot {
       : `Its work is ${describeDegree(degree)} in ${data}, mostly on line ${estimateLines(curve, REFERENCE_SIZE)[0]?.line}.${doubt}`;
   return {
     summary:
-      failsAtSize === Infinity
+      failure === undefined
         ? trend
-        : `${trend} It fails at a size of ${failsAtSize.toLocaleString('en')}, and maybe earlier.`,
-    points: PLOTTED_SIZES.filter((size) => failsAtSize === Infinity || size <= Math.max(...curve.sizes)).map(
+        : `${trend} It fails at a size of ${failure.size.toLocaleString('en')}, and maybe earlier. Line ${failure.line}: ${failure.message}`,
+    points: PLOTTED_SIZES.filter((size) => failure === undefined || size <= Math.max(...curve.sizes)).map(
       (size) => {
         const ms = estimateMsAt(curve, size);
         return { size, ms, label: formatEstimate(ms) };

@@ -15,8 +15,11 @@ const PROJECT_FILES = ['**/*.lua', JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES];
 export class LocatedScript {
   readonly source: ByteString;
   readonly files: readonly MatchedFile[];
+  /** The `FILE:NAME` of a script that is assembled from several strings, whose lines other scripts may share. */
+  readonly selector: string | undefined;
 
-  constructor(source: ByteString, files: readonly MatchedFile[]) {
+  constructor(source: ByteString, files: readonly MatchedFile[], selector?: string) {
+    this.selector = selector;
     this.source = source;
     this.files = files;
   }
@@ -101,15 +104,16 @@ export class ScriptLocator {
     const text = toText(source);
     if (packageDirectory === undefined) {
       const project = this.isInProject(source) ? this.project : this.wholeProject;
-      return new LocatedScript(source, project.findSourceFiles(text));
+      return new LocatedScript(source, project.findSourceFiles(text), findSelector(project, text));
     }
-    const files = this.readPackage(packageDirectory)
+    const project = this.readPackage(packageDirectory);
+    const fromRoot = (path: string): string =>
+      relative(this.#root, resolve(packageDirectory, path)).replaceAll('\\', '/');
+    const files = project
       .findSourceFiles(text)
-      .map(({ path, lineMap }) => ({
-        path: relative(this.#root, resolve(packageDirectory, path)).replaceAll('\\', '/'),
-        lineMap,
-      }));
-    return new LocatedScript(source, files);
+      .map(({ path, lineMap }) => ({ path: fromRoot(path), lineMap }));
+    const selector = findSelector(project, text);
+    return new LocatedScript(source, files, selector && fromRoot(selector));
   }
 
   /** Finds the package from whose Lua files a script was joined, in which case no single file contains its text. */
@@ -126,4 +130,11 @@ export class ScriptLocator {
       return project.luaFiles.length > 0 && covers(project.findSourceFiles(text));
     });
   }
+}
+
+function findSelector(project: Project, text: string): string | undefined {
+  const [best] = project
+    .findMatchingScripts(text)
+    .toSorted((a, b) => a.dynamicFragments.length - b.dynamicFragments.length);
+  return best?.name && best.fragments.length > 1 ? `${best.file}:${best.name}` : undefined;
 }

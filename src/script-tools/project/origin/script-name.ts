@@ -1,6 +1,6 @@
 /** Short names for the scripts in a report. */
 import { type ByteString, toText } from '../../../base/bytes.ts';
-import { SAVED_SCRIPTS_DIRECTORY } from './saved-scripts.ts';
+import { SAVED_SCRIPTS_DIRECTORY, savedScriptPath } from './saved-scripts.ts';
 import type { LocatedScript } from './script-locator.ts';
 
 const SHORT_SHA1_LENGTH = 7;
@@ -16,15 +16,27 @@ export function shortenSavedPath(file: string): string {
     : file;
 }
 
-/** Names a script after its main file, which holds its last statement. A source file may contain several scripts. */
+/** Names a script after its constant, or else after its main file, which holds its last statement. */
 export function nameScript(script: LocatedScript, functionName: ByteString | undefined): string {
-  const { origins, source } = script;
+  const { origins, source, selector } = script;
+  if (selector !== undefined) return withFunctionName(selector, functionName);
   const lastStatement = source.split('\n').findLastIndex((code) => /^\s*(?!end\b)[a-z_]/i.test(code));
   const { file } = script.originOf(Math.max(0, lastStatement) + 1);
   if (isSavedPath(file))
     return `${shortenSavedPath(file)} ${functionName === undefined ? summarize(toText(source)) : toText(functionName)}`.trimEnd();
   const name = file.endsWith('.lua') ? file : `${file}:${origins.find((each) => each.file === file)?.line}`;
   return withFunctionName(name, functionName);
+}
+
+/** Adds the start of their SHA1 to different scripts that have one name, such as those from one function. */
+export function withDistinctNames<Script extends { readonly name: string; readonly source: ByteString }>(
+  scripts: readonly Script[],
+): readonly Script[] {
+  return scripts.map((script) =>
+    scripts.some(({ name, source }) => name === script.name && source !== script.source)
+      ? { ...script, name: `${script.name} ${shortenSavedPath(savedScriptPath(script.source))}` }
+      : script,
+  );
 }
 
 export function withFunctionName(name: string, functionName: ByteString | undefined): string {
