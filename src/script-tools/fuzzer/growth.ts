@@ -510,8 +510,8 @@ function sortByCost(growths: readonly Growth[]): readonly Growth[] {
 /** Returns the most expensive growth for each input of each script, the most expensive first. */
 export function rankGrowths(growths: readonly Growth[]): readonly Growth[] {
   const seen = new Set<string>();
-  const ranked = sortByCost(growths).filter(({ site, causes, call }) => {
-    const ids = [site, siteIdOf(call, describeInputs(causes))];
+  const ranked = sortByCost(growths).filter((growth) => {
+    const ids = listInputIds(growth);
     const isNew = !ids.some((id) => seen.has(id));
     for (const id of ids) seen.add(id);
     return isNew;
@@ -519,7 +519,13 @@ export function rankGrowths(growths: readonly Growth[]): readonly Growth[] {
   return ranked.map((growth) => ({ ...growth, failure: findFailure(growth, growths) }));
 }
 
+function listInputIds({ site, causes, call }: Growth): readonly string[] {
+  return [site, siteIdOf(call, describeInputs(causes))];
+}
+
 /** Only the first measurement of an input goes on to the largest sizes, and it may not be the most expensive one. */
-function findFailure({ failure, site }: Growth, growths: readonly Growth[]): Growth['failure'] {
-  return failure ?? growths.find((each) => each.site === site && each.failure !== undefined)?.failure;
+function findFailure(growth: Growth, growths: readonly Growth[]): Growth['failure'] {
+  const ids = listInputIds(growth);
+  const isSameInput = (other: Growth): boolean => listInputIds(other).some((id) => ids.includes(id));
+  return [growth, ...growths].find((each) => each.failure !== undefined && isSameInput(each))?.failure;
 }
