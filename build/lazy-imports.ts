@@ -140,9 +140,9 @@ export const LAZY_PARTS: LazyParts = {
     ],
     'script-tools/project/check/lua-index.ts': ['script-tools/editor/server/project/project.ts'],
     'script-tools/editor/server/project/script.ts': ['script-tools/editor/server/project/project.ts'],
-    'script-tools/project/embedded/source-file.ts': ['script-tools/editor/server/project/project.ts'],
+    'script-tools/project/embedded/source/source-file.ts': ['script-tools/editor/server/project/project.ts'],
     'script-tools/project/embedded/read-source-files.ts': ['script-tools/editor/server/project/project.ts'],
-    'script-tools/project/embedded/script-selector.ts': [
+    'script-tools/project/embedded/source/script-selector.ts': [
       'script-tools/editor/server/server.ts',
       'script-tools/editor/server/project/project.ts',
     ],

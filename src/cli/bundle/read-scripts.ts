@@ -12,7 +12,7 @@ import {
   isSourceFile,
   parseScriptSelector,
   selectsNamedScript,
-} from '../../script-tools/project/embedded/script-selector.ts';
+} from '../../script-tools/project/embedded/source/script-selector.ts';
 import { readText } from '../../script-tools/project/file/read-text.ts';
 import { findScripts } from '../../script-tools/project/find-scripts.ts';
 import {

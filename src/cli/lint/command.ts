@@ -1,6 +1,6 @@
 /** The `lint` subcommand and its options. It exits with code 1 for errors in scripts, and 2 for invalid arguments. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { LANGUAGES } from '../../script-tools/project/embedded/host-language.ts';
+import { LANGUAGES } from '../../script-tools/project/embedded/source/host-language.ts';
 import { FORMATS } from './format.ts';
 import { lint } from './lint.ts';
 

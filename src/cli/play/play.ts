@@ -7,7 +7,7 @@ import { describeSystemError } from '../../base/system-error.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { isLink } from '../../script-tools/playground/page/link.ts';
 import type { Project } from '../../script-tools/playground/protocol.ts';
-import { parseScriptSelector } from '../../script-tools/project/embedded/script-selector.ts';
+import { parseScriptSelector } from '../../script-tools/project/embedded/source/script-selector.ts';
 import { readNamedScript } from '../../script-tools/project/named-script.ts';
 import type { DataOptions } from '../data/source.ts';
 import { isScript } from '../debug/target/script-argument.ts';

@@ -12,7 +12,7 @@ import type { Target } from '../../embedded/portable/target/target-types.ts';
 import { REDIS_CALL_PATTERN } from '../../script-tools/project/check/redis-lua.ts';
 import type { EmbeddedScript } from '../../script-tools/project/embedded/embedded-script.ts';
 import { compactScript } from '../../script-tools/project/embedded/match-script.ts';
-import { isSourceFile } from '../../script-tools/project/embedded/script-selector.ts';
+import { isSourceFile } from '../../script-tools/project/embedded/source/script-selector.ts';
 import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
 import type { MatchedFile } from '../../script-tools/project/file/match-files.ts';
 import {

@@ -3,8 +3,8 @@ import { mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from '
 import { dirname, extname } from 'node:path';
 import { tryOrUndefined } from '../../base/error.ts';
 import { describeSystemError } from '../../base/system-error.ts';
-import { isSourceFile } from '../../script-tools/project/embedded/script-selector.ts';
-import { readTokens } from '../../script-tools/project/embedded/token.ts';
+import { isSourceFile } from '../../script-tools/project/embedded/source/script-selector.ts';
+import { readTokens } from '../../script-tools/project/embedded/source/token.ts';
 import { decodeToString } from '../../script-tools/project/file/read-text.ts';
 
 export interface OutputOptions {

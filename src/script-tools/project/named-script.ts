@@ -1,7 +1,7 @@
 /** Reads the script that the user names on the command line or in an editor. */
 import type { ExpandedScript } from '../../embedded/scripting/include/expanded-script.ts';
 import { parseScript } from '../typed-script/signature/signature.ts';
-import { parseScriptSelector } from './embedded/script-selector.ts';
+import { parseScriptSelector } from './embedded/source/script-selector.ts';
 import { readScript } from './file/read-script.ts';
 import { readText } from './file/read-text.ts';
 import { readEmbeddedScript, scriptsIn } from './project.ts';

@@ -10,7 +10,7 @@ import {
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { createScriptLinter } from '../lint/lint.ts';
 import { makeSandboxes, type Sandboxes } from '../lint/sandbox/globals.ts';
-import { parseScriptSelector } from '../project/embedded/script-selector.ts';
+import { parseScriptSelector } from '../project/embedded/source/script-selector.ts';
 import { type LibraryFunction, readLibrary } from '../typed-script/signature/library.ts';
 import { readSignature, type Signature } from '../typed-script/signature/signature.ts';
 

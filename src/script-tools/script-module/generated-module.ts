@@ -8,10 +8,10 @@ import { toText } from '../../base/bytes.ts';
 import { restoreOriginalFunctionNames } from '../../base/library-version.ts';
 import { readExpandedSync } from '../../embedded/scripting/include/expand.ts';
 import { isGenerated, readEmbeddedScripts } from '../project/embedded/read-source-files.ts';
-import { parseScriptSelector } from '../project/embedded/script-selector.ts';
-import { SourceModules } from '../project/embedded/source-file.ts';
-import { decodeStringLiteral, SourceFile } from '../project/embedded/text.ts';
-import { readTokens, type Token } from '../project/embedded/token.ts';
+import { parseScriptSelector } from '../project/embedded/source/script-selector.ts';
+import { SourceModules } from '../project/embedded/source/source-file.ts';
+import { decodeStringLiteral, SourceFile } from '../project/embedded/source/text.ts';
+import { readTokens, type Token } from '../project/embedded/source/token.ts';
 import { readPreferringEditor, readSourceOrEmpty } from '../project/file/read-text.ts';
 import { readHeaderDigest } from './generate-module.ts';
 

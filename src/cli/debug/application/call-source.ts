@@ -14,7 +14,7 @@ import {
 import {
   isJavaScriptFile,
   parseScriptSelector,
-} from '../../../script-tools/project/embedded/script-selector.ts';
+} from '../../../script-tools/project/embedded/source/script-selector.ts';
 import { JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES } from '../../../script-tools/project/file/find-files.ts';
 import { fillLineOrigins } from '../../../script-tools/project/file/match-files.ts';
 import { type Project, readProject } from '../../../script-tools/project/project.ts';

@@ -12,7 +12,7 @@ import {
   type LineOrigin,
   lineOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
-import { isSourceFile } from '../../../script-tools/project/embedded/script-selector.ts';
+import { isSourceFile } from '../../../script-tools/project/embedded/source/script-selector.ts';
 import { codeLineAt, filesOf, findSourceFile } from './code-line.ts';
 
 export interface Breakpoint extends LineOrigin {

@@ -1,6 +1,6 @@
 /** Decides whether a command-line argument names a script or a command. */
 import { statSync } from 'node:fs';
-import { selectsNamedScript } from '../../../script-tools/project/embedded/script-selector.ts';
+import { selectsNamedScript } from '../../../script-tools/project/embedded/source/script-selector.ts';
 
 /** The execute bits of a file mode. */
 const EXECUTE_BITS = 0o111;

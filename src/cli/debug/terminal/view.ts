@@ -23,7 +23,7 @@ import {
   mapErrorLines,
   originOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
-import { isJavaScriptFile } from '../../../script-tools/project/embedded/script-selector.ts';
+import { isJavaScriptFile } from '../../../script-tools/project/embedded/source/script-selector.ts';
 import { describeScriptReply } from '../target/script-reply.ts';
 
 /** Lines shown before and after the current one. */

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import type { DebugConfiguration, DebugSession, Disposable, Memento, WorkspaceFolder } from 'vscode';
 import { splitArguments } from '../../../base/split-arguments.ts';
 import { isLibrary } from '../../../embedded/scripting/shebang.ts';
-import { parseScriptSelector } from '../../project/embedded/script-selector.ts';
+import { parseScriptSelector } from '../../project/embedded/source/script-selector.ts';
 import { findTidelockCli, RUN_AS_NODE_ENV } from './installed-tidelock.ts';
 import { NOT_INSTALLED_MESSAGE } from './language-server.ts';
 import type { VsCodeApi } from './vscode-api.ts';

@@ -11,9 +11,9 @@ import { UTF8_BOM } from '../../lint/rule/byte-order-mark.ts';
 import { NOT_CHECKED_MESSAGES } from '../../lint/rule/not-checked.ts';
 import type { EmbeddedScript } from '../embedded/embedded-script.ts';
 import { readEmbeddedAndImportedScripts } from '../embedded/read-source-files.ts';
-import { isSourceFile } from '../embedded/script-selector.ts';
-import { SourceModules } from '../embedded/source-file.ts';
-import type { FilePlace } from '../embedded/text.ts';
+import { isSourceFile } from '../embedded/source/script-selector.ts';
+import { SourceModules } from '../embedded/source/source-file.ts';
+import type { FilePlace } from '../embedded/source/text.ts';
 import { findTypedLuaImports } from '../file/lua-imports.ts';
 import {
   decodeToString,

@@ -1,6 +1,6 @@
 /** Lints a single file in the context of its project, for the language server and the ESLint plugin. */
 
-import { isSourceFile } from '../embedded/script-selector.ts';
+import { isSourceFile } from '../embedded/source/script-selector.ts';
 import { type CheckOptions, type CheckResult, checkFiles } from './check-files.ts';
 import type { FileDiagnostic } from './file-diagnostic.ts';
 import type { LuaIndex } from './lua-index.ts';

@@ -1,6 +1,6 @@
 /** Finds the source files that may use the files being linted, so that the others needn't be parsed. */
 import { basename, resolve } from 'node:path';
-import { SourceModule, SourceModules } from '../embedded/source-file.ts';
+import { SourceModule, SourceModules } from '../embedded/source/source-file.ts';
 import type { EditorTextLookup } from '../file/read-text.ts';
 import { fileNameToPattern } from './enclosing-project.ts';
 

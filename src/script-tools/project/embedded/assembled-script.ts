@@ -6,7 +6,7 @@ import {
   filePositionToIndex,
   findLastAtOrBefore,
   indexToFileOffset,
-} from './text.ts';
+} from './source/text.ts';
 
 export interface AssembledScript {
   readonly text: string;

@@ -4,11 +4,11 @@
  */
 
 import type { CallSite } from '../../lint/rule/missing-argument.ts';
-import { type TokenPosition, textOf } from './declaration.ts';
-import { isJavaScriptFile } from './script-selector.ts';
-import type { SourceModule } from './source-file.ts';
-import type { Token } from './token.ts';
-import { findEnclosingBracket, findItemEnd, indexAfterClosingBracket } from './token-range.ts';
+import { type TokenPosition, textOf } from './source/declaration.ts';
+import { isJavaScriptFile } from './source/script-selector.ts';
+import type { SourceModule } from './source/source-file.ts';
+import type { Token } from './source/token.ts';
+import { findEnclosingBracket, findItemEnd, indexAfterClosingBracket } from './source/token-range.ts';
 
 type ArgumentCounts = Pick<CallSite, 'keys' | 'args'>;
 /** The token range of an argument or array element. `end` is exclusive. */

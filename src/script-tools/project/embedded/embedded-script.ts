@@ -8,11 +8,11 @@ import { bytes, fromText } from '../../../base/bytes.ts';
 import type { ExpandedScript, LineOrigin } from '../../../embedded/scripting/include/expanded-script.ts';
 import type { CallSite } from '../../lint/rule/missing-argument.ts';
 import { type AssembledScript, assembleScript, type PlaceholderFiller } from './assembled-script.ts';
+import { isTrimmed, trimBeforeShebang } from './evaluator/value.ts';
 import { looksLikeLua } from './lua-text.ts';
 import { evaluateExactly, isAppended, type ScriptCandidate } from './script-candidate.ts';
-import type { SourceModules } from './source-file.ts';
-import { type DynamicFragment, type Fragment, indexToFileOffset } from './text.ts';
-import { isTrimmed, trimBeforeShebang } from './value.ts';
+import type { SourceModules } from './source/source-file.ts';
+import { type DynamicFragment, type Fragment, indexToFileOffset } from './source/text.ts';
 
 /** A script that is embedded in the strings of a source file. Its `text` is what the application sends to Redis. */
 export interface EmbeddedScript extends ExpandedScript {

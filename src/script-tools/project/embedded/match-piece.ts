@@ -13,8 +13,8 @@ import {
   type SegmentMatch,
   toOriginsByLine,
 } from './match-script.ts';
-import { decodeStringLiteral, type Fragment, SourceFile } from './text.ts';
-import type { Token } from './token.ts';
+import { decodeStringLiteral, type Fragment, SourceFile } from './source/text.ts';
+import type { Token } from './source/token.ts';
 
 /** Matches the text in a Lua file that a loader may replace: placeholders, and `@include` lines. */
 const PLACEHOLDER_PATTERN = /\{\{.*?\}\}|\$\{.*?\}|<%.*?%>|%[sd]|^--+\s*@include\b.*/gm;

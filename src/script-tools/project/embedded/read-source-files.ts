@@ -2,8 +2,8 @@
 import { basename, dirname } from 'node:path';
 import { collectEmbeddedScripts, type EmbeddedScript } from './embedded-script.ts';
 import { createScriptFinder } from './script-candidate.ts';
-import { isSourceFile } from './script-selector.ts';
-import { SourceModule, type SourceModules } from './source-file.ts';
+import { isSourceFile } from './source/script-selector.ts';
+import { SourceModule, type SourceModules } from './source/source-file.ts';
 
 /** Whether `tidelock bundle` generated a file. Such files are skipped, because their scripts come from other files. */
 export function isGenerated(source: string): boolean {

@@ -4,14 +4,8 @@
  */
 import type { CallSite } from '../../lint/rule/missing-argument.ts';
 import { findCallSites } from './call-site.ts';
-import { ConstantEvaluator } from './constant-evaluator.ts';
-import { findAssignedNameIndex, type TokenPosition, textOf } from './declaration.ts';
-import { isHolderChanged } from './exactness.ts';
-import { isJavaScript, looksLikeLua } from './lua-text.ts';
-import type { SourceModule, SourceModules } from './source-file.ts';
-import type { ConstantFragment, Fragment } from './text.ts';
-import type { StringToken, Token } from './token.ts';
-import { findEnclosingBracket } from './token-range.ts';
+import { ConstantEvaluator } from './evaluator/constant-evaluator.ts';
+import { isHolderChanged } from './evaluator/exactness.ts';
 import {
   concatenate,
   type EvaluationResult,
@@ -20,7 +14,13 @@ import {
   toConstantString,
   type Value,
   withLineBreak,
-} from './value.ts';
+} from './evaluator/value.ts';
+import { isJavaScript, looksLikeLua } from './lua-text.ts';
+import { findAssignedNameIndex, type TokenPosition, textOf } from './source/declaration.ts';
+import type { SourceModule, SourceModules } from './source/source-file.ts';
+import type { ConstantFragment, Fragment } from './source/text.ts';
+import type { StringToken, Token } from './source/token.ts';
+import { findEnclosingBracket } from './source/token-range.ts';
 
 export interface ScriptCandidate {
   readonly sourceModule: SourceModule;

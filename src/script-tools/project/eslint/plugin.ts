@@ -4,7 +4,7 @@
  */
 import { VERSION } from '../../../base/package-version.ts';
 import type { Severity } from '../../lint/diagnostic/rule.ts';
-import { isSourceFile } from '../embedded/script-selector.ts';
+import { isSourceFile } from '../embedded/source/script-selector.ts';
 import { FileLinter, type Problem } from './file-linter.ts';
 
 /** An ESLint plugin. Its rules and processor are left out of the type, so that it fits every version of ESLint. */

@@ -3,7 +3,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import { readEmbeddedScripts } from '../../../../src/script-tools/project/embedded/read-source-files.ts';
-import { SourceModules } from '../../../../src/script-tools/project/embedded/source-file.ts';
+import { SourceModules } from '../../../../src/script-tools/project/embedded/source/source-file.ts';
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
 import { originalHost } from './host.ts';
 import { KINDS, MistakeInjector, type Script } from './inject-mistakes.ts';

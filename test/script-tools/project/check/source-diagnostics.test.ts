@@ -5,7 +5,7 @@ import { createScriptLinter } from '../../../../src/script-tools/lint/lint.ts';
 import { FragmentAnalyzer } from '../../../../src/script-tools/project/check/fragment.ts';
 import { SourceLinter } from '../../../../src/script-tools/project/check/source-diagnostics.ts';
 import { readEmbeddedScripts } from '../../../../src/script-tools/project/embedded/read-source-files.ts';
-import { SourceModules } from '../../../../src/script-tools/project/embedded/source-file.ts';
+import { SourceModules } from '../../../../src/script-tools/project/embedded/source/source-file.ts';
 
 const linter = createScriptLinter({});
 

@@ -1,7 +1,7 @@
 /** Shows "Run" and "Debug" above each script. Only editors that implement these two commands get the code lenses. */
 import type { CodeLens } from 'vscode-languageserver/node';
 import { isRedisScript } from '../../../project/check/redis-lua.ts';
-import { isSourceFile } from '../../../project/embedded/script-selector.ts';
+import { isSourceFile } from '../../../project/embedded/source/script-selector.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 

@@ -4,7 +4,7 @@ import { readDraftTokens } from '../../../lint/editor/token.ts';
 import type { Sandboxes } from '../../../lint/sandbox/globals.ts';
 import { parseIncompleteChunk } from '../../../lint/syntax/parser.ts';
 import { blankShebang } from '../../../project/embedded/match-script.ts';
-import { type FilePlace, indexToFileOffset } from '../../../project/embedded/text.ts';
+import { type FilePlace, indexToFileOffset } from '../../../project/embedded/source/text.ts';
 import type { RelatedCode } from '../project/related-code.ts';
 import type { Script } from '../project/script.ts';
 import { spansOf, type VariableUses } from './reference.ts';

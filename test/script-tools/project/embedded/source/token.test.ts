@@ -3,14 +3,17 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { decodeStringLiteral, SourceFile } from '../../../../src/script-tools/project/embedded/text.ts';
+import {
+  decodeStringLiteral,
+  SourceFile,
+} from '../../../../../src/script-tools/project/embedded/source/text.ts';
 import {
   readTokens,
   type StringToken,
   type Token,
-} from '../../../../src/script-tools/project/embedded/token.ts';
-import { sampleCases } from '../../../support/effort.ts';
-import { filesBelow, ROOT } from '../../../support/project-files.ts';
+} from '../../../../../src/script-tools/project/embedded/source/token.ts';
+import { sampleCases } from '../../../../support/effort.ts';
+import { filesBelow, ROOT } from '../../../../support/project-files.ts';
 
 const isTokens = (part: unknown): part is readonly Token[] => Array.isArray(part);
 

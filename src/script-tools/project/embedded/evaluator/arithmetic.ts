@@ -1,6 +1,6 @@
 /** Folds constant arithmetic, such as `6 * 60 * 1000`, and prints numbers as JavaScript does. */
-import { languageOf } from './host-language.ts';
-import type { SourceFile } from './text.ts';
+import { languageOf } from '../source/host-language.ts';
+import type { SourceFile } from '../source/text.ts';
 import { type Scope, UNKNOWN, type Value } from './value.ts';
 
 interface Operator {

@@ -1,8 +1,8 @@
 /** The same script, embedded in the string syntaxes of other languages. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are programs in strings
 import { expect, it } from 'vitest';
-import { readEmbeddedScripts } from '../../../../src/script-tools/project/embedded/read-source-files.ts';
-import { SourceModules } from '../../../../src/script-tools/project/embedded/source-file.ts';
+import { readEmbeddedScripts } from '../../../../../src/script-tools/project/embedded/read-source-files.ts';
+import { SourceModules } from '../../../../../src/script-tools/project/embedded/source/source-file.ts';
 
 const CALL = "redis.call('GET', KEYS[1])";
 

@@ -1,9 +1,9 @@
 /** Evaluates the methods of strings and arrays, such as `trim`, `replace` and `join`. */
-import { type TokenPosition, textOf } from './declaration.ts';
-import { languageOf } from './host-language.ts';
-import type { Fragment } from './text.ts';
-import type { Token } from './token.ts';
-import { findItemEnd, indexAfterClosingBracket } from './token-range.ts';
+import { type TokenPosition, textOf } from '../source/declaration.ts';
+import { languageOf } from '../source/host-language.ts';
+import type { Fragment } from '../source/text.ts';
+import type { Token } from '../source/token.ts';
+import { findItemEnd, indexAfterClosingBracket } from '../source/token-range.ts';
 import {
   applyTrim,
   concatenate,

@@ -1,8 +1,8 @@
 /** Evaluates an object literal. Its properties are evaluated on demand. */
-import { type TokenPosition, textOf } from './declaration.ts';
-import type { SourceModule } from './source-file.ts';
-import type { Token } from './token.ts';
-import { findItemEnd, indexAfterClosingBracket } from './token-range.ts';
+import { type TokenPosition, textOf } from '../source/declaration.ts';
+import type { SourceModule } from '../source/source-file.ts';
+import type { Token } from '../source/token.ts';
+import { findItemEnd, indexAfterClosingBracket } from '../source/token-range.ts';
 import { MAX_REFERENCE_DEPTH, type Scope, UNKNOWN, type Value } from './value.ts';
 
 export function evaluateObject(position: TokenPosition, scope: Scope): Value {

@@ -1,7 +1,7 @@
 /** Recognises declarations and parameters among the occurrences of a name, and finds the code in which they hide others. */
-import { type Declaration, textOf } from './declaration.ts';
-import type { Token } from './token.ts';
-import { findEnclosingBracket, indexAfterClosingBracket, skipType } from './token-range.ts';
+import { type Declaration, textOf } from '../source/declaration.ts';
+import type { Token } from '../source/token.ts';
+import { findEnclosingBracket, indexAfterClosingBracket, skipType } from '../source/token-range.ts';
 
 const DECLARATION_KEYWORDS = /^(?:const|let|var)$/;
 

@@ -1,8 +1,8 @@
 /** The result of evaluating an expression in a source file, and the string operations on such results. */
-import type { TokenPosition } from './declaration.ts';
-import type { SourceModule } from './source-file.ts';
-import { type ConstantFragment, type Fragment, indexToFileOffset, type SourceFile } from './text.ts';
-import type { Token } from './token.ts';
+import type { TokenPosition } from '../source/declaration.ts';
+import type { SourceModule } from '../source/source-file.ts';
+import { type ConstantFragment, type Fragment, indexToFileOffset, type SourceFile } from '../source/text.ts';
+import type { Token } from '../source/token.ts';
 
 /** `Object.freeze` protects an object's own properties, and `as const` the nested ones too. */
 type Immutability = 'shallow' | 'deep';

@@ -3,15 +3,15 @@
  * doubt they report the value as replaced.
  */
 
+import { type Declaration, type TokenPosition, textOf } from '../source/declaration.ts';
+import { languageOf } from '../source/host-language.ts';
+import type { SourceModule } from '../source/source-file.ts';
+import { findLastAtOrBefore } from '../source/text.ts';
+import type { Token } from '../source/token.ts';
+import { findEnclosingBracket, indexAfterClosingBracket } from '../source/token-range.ts';
 import { isBinding, shadowsDeclaration } from './binding.ts';
-import { type Declaration, type TokenPosition, textOf } from './declaration.ts';
-import { languageOf } from './host-language.ts';
 import { type Change, findChangesAt, isProperty, isReference, narrowChanges, REPLACED } from './mutation.ts';
 import { readKey } from './object-literal.ts';
-import type { SourceModule } from './source-file.ts';
-import { findLastAtOrBefore } from './text.ts';
-import type { Token } from './token.ts';
-import { findEnclosingBracket, indexAfterClosingBracket } from './token-range.ts';
 
 const offsetOf = ({ tokens, index }: TokenPosition): number => tokens[index]?.start ?? 0;
 const indexOf = ({ tokens }: SourceModule, offset: number): number =>

@@ -1,7 +1,7 @@
 /** Evaluates calls of the source's own functions, and of well-known ones such as `require` and `readFileSync`. */
-import { textOf } from './declaration.ts';
-import type { Token } from './token.ts';
-import { indexAfterClosingBracket } from './token-range.ts';
+import { textOf } from '../source/declaration.ts';
+import type { Token } from '../source/token.ts';
+import { indexAfterClosingBracket } from '../source/token-range.ts';
 import {
   concatenate,
   markIfTrimmed,

@@ -1,7 +1,7 @@
 /** Reads a function whose body is a single expression. The body is evaluated for each call. */
-import { textOf } from './declaration.ts';
-import type { Token } from './token.ts';
-import { indexAfterClosingBracket, parametersIn, skipType } from './token-range.ts';
+import { textOf } from '../source/declaration.ts';
+import type { Token } from '../source/token.ts';
+import { indexAfterClosingBracket, parametersIn, skipType } from '../source/token-range.ts';
 import { type EvaluationResult, type Scope, UNKNOWN } from './value.ts';
 
 /** Evaluates an arrow function: `(a, b) => text`, `a => text` or `a => { return text }`. */

@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { readEmbeddedScripts } from '../../../../src/script-tools/project/embedded/read-source-files.ts';
-import { SourceModules } from '../../../../src/script-tools/project/embedded/source-file.ts';
-import { canCreateLinks } from '../../../support/platform.ts';
+import { readEmbeddedScripts } from '../../../../../src/script-tools/project/embedded/read-source-files.ts';
+import { SourceModules } from '../../../../../src/script-tools/project/embedded/source/source-file.ts';
+import { canCreateLinks } from '../../../../support/platform.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'tidelock-programs-'));
 afterAll(() => rmSync(directory, { recursive: true }));

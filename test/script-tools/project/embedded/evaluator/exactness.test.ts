@@ -6,9 +6,9 @@
 import { runInNewContext } from 'node:vm';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { toText } from '../../../../src/base/bytes.ts';
-import { readEmbeddedScripts } from '../../../../src/script-tools/project/embedded/read-source-files.ts';
-import { SourceModules } from '../../../../src/script-tools/project/embedded/source-file.ts';
+import { toText } from '../../../../../src/base/bytes.ts';
+import { readEmbeddedScripts } from '../../../../../src/script-tools/project/embedded/read-source-files.ts';
+import { SourceModules } from '../../../../../src/script-tools/project/embedded/source/source-file.ts';
 
 /** `«X»` in a source becomes a script that contains the value of X. */
 const expand = (source: string): string =>

@@ -3,12 +3,17 @@
  * when it reaches code that can't be followed, so the harmless uses are listed here, and not the harmful ones.
  */
 
+import { type TokenPosition, textOf } from '../source/declaration.ts';
+import type { SourceModule } from '../source/source-file.ts';
+import type { Token } from '../source/token.ts';
+import {
+  endsValue,
+  findEnclosingBracket,
+  indexAfterClosingBracket,
+  parametersIn,
+} from '../source/token-range.ts';
 import { isBinding } from './binding.ts';
-import { type TokenPosition, textOf } from './declaration.ts';
 import { readKey } from './object-literal.ts';
-import type { SourceModule } from './source-file.ts';
-import type { Token } from './token.ts';
-import { endsValue, findEnclosingBracket, indexAfterClosingBracket, parametersIn } from './token-range.ts';
 import type { Evaluator, Value } from './value.ts';
 
 /** Property names, from the outermost inwards. `undefined` stands for any property. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseScriptSelector } from '../../../../src/script-tools/project/embedded/script-selector.ts';
+import { parseScriptSelector } from '../../../../../src/script-tools/project/embedded/source/script-selector.ts';
 
 it.each([
   ['src/limit.ts:TAKE', { file: 'src/limit.ts', name: 'TAKE' }],

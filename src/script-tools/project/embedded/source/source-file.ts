@@ -1,7 +1,7 @@
 /** Loads the user's source files and the files that they import, each once. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { decodeToString, type EditorTextLookup } from '../file/read-text.ts';
+import { decodeToString, type EditorTextLookup } from '../../file/read-text.ts';
 import { type Declarations, findDeclarations, type TokenPosition } from './declaration.ts';
 import { languageOf, readHostLanguageTokens } from './host-language.ts';
 import { ImportAliases } from './import-alias.ts';

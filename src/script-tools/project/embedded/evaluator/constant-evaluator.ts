@@ -3,23 +3,23 @@
  * a template. A value is exact, unknown, or passes through `doubt`.
  */
 
-import { applyOperator, evaluateNumber, isString, OPERATORS } from './arithmetic.ts';
-import { type TokenPosition, textOf } from './declaration.ts';
-import { evaluateCall } from './function-call.ts';
-import { evaluateArrowFunction, evaluateFunction } from './function-literal.ts';
-import { evaluateMethodCall, IGNORED_STRING_METHODS } from './method-call.ts';
-import { NameResolver } from './name-resolver.ts';
-import { evaluateObject } from './object-literal.ts';
-import type { SourceModule, SourceModules } from './source-file.ts';
-import { decodeStringLiteral, type Fragment } from './text.ts';
-import type { StringToken, Token } from './token.ts';
+import { type TokenPosition, textOf } from '../source/declaration.ts';
+import type { SourceModule, SourceModules } from '../source/source-file.ts';
+import { decodeStringLiteral, type Fragment } from '../source/text.ts';
+import type { StringToken, Token } from '../source/token.ts';
 import {
   endsExpression,
   findItemEnd,
   findTernary,
   indexAfterClosingBracket,
   skipType,
-} from './token-range.ts';
+} from '../source/token-range.ts';
+import { applyOperator, evaluateNumber, isString, OPERATORS } from './arithmetic.ts';
+import { evaluateCall } from './function-call.ts';
+import { evaluateArrowFunction, evaluateFunction } from './function-literal.ts';
+import { evaluateMethodCall, IGNORED_STRING_METHODS } from './method-call.ts';
+import { NameResolver } from './name-resolver.ts';
+import { evaluateObject } from './object-literal.ts';
 import {
   concatenate,
   type EvaluationResult,

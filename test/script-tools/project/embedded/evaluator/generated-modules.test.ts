@@ -4,9 +4,9 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { selectScripts } from '../../../../src/script-tools/project/embedded/embedded-script.ts';
-import { Project, readEmbeddedScript } from '../../../../src/script-tools/project/project.ts';
-import { enterProject } from '../../../support/temporary-project.ts';
+import { selectScripts } from '../../../../../src/script-tools/project/embedded/embedded-script.ts';
+import { Project, readEmbeddedScript } from '../../../../../src/script-tools/project/project.ts';
+import { enterProject } from '../../../../support/temporary-project.ts';
 
 const scriptWith = (value: string): string => `\`return redis.call('SET', KEYS[1], '\${${value}}')\``;
 

@@ -1,10 +1,10 @@
 /** Resolves variables, class fields and imports to their values, and doubts those that the source may change. */
-import { type Declaration, type TokenPosition, textOf } from './declaration.ts';
+import { type Declaration, type TokenPosition, textOf } from '../source/declaration.ts';
+import { languageOf } from '../source/host-language.ts';
+import { SourceModule, type SourceModules } from '../source/source-file.ts';
+import type { Fragment, SourceFile } from '../source/text.ts';
 import { findFieldChanges, findImportChanges, findVariableChanges, isExported } from './exactness.ts';
-import { languageOf } from './host-language.ts';
 import { applyChanges, type Change } from './mutation.ts';
-import { SourceModule, type SourceModules } from './source-file.ts';
-import type { Fragment, SourceFile } from './text.ts';
 import {
   concatenate,
   type Evaluator,
