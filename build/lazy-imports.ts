@@ -139,6 +139,7 @@ export const LAZY_PARTS: LazyParts = {
       'script-tools/editor/server/project/project.ts',
     ],
     'script-tools/project/check/lua-index.ts': ['script-tools/editor/server/project/project.ts'],
+    'script-tools/project/check/enclosing-project.ts': ['script-tools/editor/server/project/project.ts'],
     'script-tools/editor/server/project/script.ts': ['script-tools/editor/server/project/project.ts'],
     'script-tools/project/embedded/source/source-file.ts': ['script-tools/editor/server/project/project.ts'],
     'script-tools/project/embedded/read-source-files.ts': ['script-tools/editor/server/project/project.ts'],
