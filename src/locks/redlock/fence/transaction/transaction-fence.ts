@@ -11,6 +11,7 @@ import { createHash } from 'node:crypto';
 import { isLostInExploration } from '../../../../base/debug/exploration.ts';
 import { checkFunction } from '../../../../base/input/option-value.ts';
 import { warnOnce } from '../../../../base/input/warning.ts';
+import { isCloudflareWorker } from '../../../../base/platform/runtime.ts';
 import { findLockView, type LockView } from '../../hold/lock-view.ts';
 import { isExploring } from '../../scheduling/async-context.ts';
 import { Scopes } from '../../scheduling/scopes.ts';
@@ -72,8 +73,8 @@ const openTransactions = new Scopes<OpenTransaction<unknown>>();
 export class TransactionFence<Tx, TxOptions = never> {
   readonly #table: MarkTable<Tx>;
   readonly #transaction: (work: (tx: Tx) => unknown, options?: TxOptions) => unknown;
-  /** Concurrent first calls each check the setup, because Cloudflare Workers can't share a promise between requests. */
   #setup: VerifiedSetup | undefined;
+  #pendingSetup: Promise<VerifiedSetup> | undefined;
 
   /** @internal */
   constructor(options: TransactionFenceOptions<Tx, TxOptions>) {
@@ -97,7 +98,7 @@ export class TransactionFence<Tx, TxOptions = never> {
     this.#assertNotNested(holder);
     await this.#table.assertNoTransaction();
     // The race explorer needs every run to send the same statements.
-    if (!isExploring()) this.#setup ??= await verifySetup(this.#table, this.#transaction);
+    if (!isExploring()) this.#setup ??= await this.#verifySetup();
 
     const marks: Mark[] = [];
     for (const resource of holder.resources) marks.push(await this.#writeMark(holder, resource));
@@ -105,6 +106,16 @@ export class TransactionFence<Tx, TxOptions = never> {
     if (!holder.isHeld())
       throw createStaleToken(holder, holder.resources.join(', '), 'you no longer hold the lock');
     return { transaction: (work, options) => this.#runFenced({ holder, marks }, work, options) };
+  }
+
+  /** Concurrent calls share one check. Otherwise, on a shared SQLite connection, one's rollback would erase another's mark. */
+  #verifySetup(): Promise<VerifiedSetup> {
+    // Workers can't share a promise between requests.
+    if (isCloudflareWorker()) return verifySetup(this.#table, this.#transaction);
+    this.#pendingSetup ??= verifySetup(this.#table, this.#transaction).finally(() => {
+      this.#pendingSetup = undefined;
+    });
+    return this.#pendingSetup;
   }
 
   /** A holder that enters again finds its own entry and keeps it, so that a reentrant call doesn't shut out its caller. */

@@ -316,6 +316,19 @@ describe('the setup', () => {
     await expect(async () => transactionFence({ ...glue, ...changes }).enter(lock)).rejects.toThrow(message);
   });
 
+  it.each([
+    ['Node.js', 1],
+    ['Cloudflare-Workers', 3],
+  ])('is checked on %s with %i rollbacks for three concurrent calls', async (userAgent, rollbacks) => {
+    const held = await Promise.all(['a', 'b', 'c'].map((name) => createLocks().acquire(name)));
+    vi.stubGlobal('navigator', { userAgent });
+    onTestFinished(() => void vi.unstubAllGlobals());
+    const transaction = vi.fn(glue.transaction);
+    const unchecked = transactionFence({ ...glue, transaction });
+    await Promise.all(held.map((lock) => unchecked.enter(lock)));
+    expect(transaction).toHaveBeenCalledTimes(rollbacks);
+  });
+
   it('gives up on a query function that waits for the only connection', async () => {
     const clock = createTrueClock();
     const table = new MarkTable({
