@@ -23,9 +23,13 @@ export interface NewMark {
 }
 
 export interface Dialect {
+  /** The databases that speak this dialect, for error messages. */
+  readonly databases: string;
+  /** A statement that other databases and older versions reject. */
+  readonly probe: string;
   /** Writes a mark if there is none, or if the stored one has a smaller token or is the one to replace. */
   upsert(table: string, mark: NewMark): string;
-  /** Whether `upsert` returns the entry that it has written. */
+  /** Whether `upsert` returns the entry that it has written, with every library. */
   readonly hasReturning: boolean;
   /** Returns the entry if it is still stored, and locks its row until the transaction ends. */
   lockEntry(table: string, name: string, entry: string): string;
@@ -44,13 +48,16 @@ export const COMMON_SQL = {
   ping: 'SELECT 1',
 };
 
-function createOnConflictDialect(uniqueValue: string, nowSeconds: string): Dialect {
+function createOnConflictSql(
+  uniqueValue: string,
+  nowSeconds: string,
+): Pick<Dialect, 'probe' | 'upsert' | 'lockEntry'> {
   return {
+    probe: `SELECT ${uniqueValue}, ${nowSeconds}`,
     upsert: (table, { name, token, holderId, replaces = '' }) =>
       `INSERT INTO ${table} AS mark (${COLUMNS}) VALUES ('${name}', ${token}, '${holderId}' || ${uniqueValue}, ${nowSeconds}) ` +
       'ON CONFLICT (name) DO UPDATE SET token = excluded.token, entry = excluded.entry, entered = excluded.entered ' +
       `WHERE mark.token < excluded.token OR mark.entry = '${replaces}' RETURNING entry`,
-    hasReturning: true,
     // SQLite has no FOR UPDATE, and only a write takes its write lock.
     lockEntry: (table, name, entry) =>
       `UPDATE ${table} SET token = token WHERE name = '${name}' AND entry = '${entry}' RETURNING entry`,
@@ -58,6 +65,8 @@ function createOnConflictDialect(uniqueValue: string, nowSeconds: string): Diale
 }
 
 const MYSQL: Dialect = {
+  databases: 'MySQL or MariaDB',
+  probe: 'SELECT UNIX_TIMESTAMP()',
   upsert(table, { name, token, holderId, replaces = '' }) {
     const newEntry = `CONCAT('${holderId}', UUID())`;
     // MySQL assigns from left to right, so this condition sees the new entry.
@@ -78,7 +87,16 @@ const MYSQL: Dialect = {
 };
 
 export const DIALECTS: Readonly<Record<SqlDialect, Dialect>> = {
-  postgres: createOnConflictDialect('gen_random_uuid()', 'EXTRACT(EPOCH FROM now())'),
+  postgres: {
+    ...createOnConflictSql('gen_random_uuid()', 'EXTRACT(EPOCH FROM now())'),
+    databases: 'PostgreSQL 13 or later',
+    hasReturning: true,
+  },
   mysql: MYSQL,
-  sqlite: createOnConflictDialect('hex(randomblob(16))', 'unixepoch()'),
+  sqlite: {
+    ...createOnConflictSql('hex(randomblob(16))', 'unixepoch()'),
+    databases: 'SQLite 3.38 or later',
+    // Sequelize drops the rows of an INSERT. RETURNING is still needed, because better-sqlite3's all() throws without it.
+    hasReturning: false,
+  },
 };

@@ -1,5 +1,5 @@
 /** Reads and writes the fence's table through the user's `query` function. */
-import { COMMON_SQL, DIALECTS, type Dialect, type NewMark } from './dialect.ts';
+import { COMMON_SQL, DIALECTS, type Dialect, type NewMark, type SqlDialect } from './dialect.ts';
 import { andThen, type MaybeAsync } from './maybe-async.ts';
 import type { TransactionFenceOptions } from './option.ts';
 
@@ -8,11 +8,13 @@ const ENTRY_PATTERN = /^[\w-]+$/;
 
 export class MarkTable<Tx> {
   readonly name: string;
+  readonly #dialectName: SqlDialect;
   readonly #dialect: Dialect;
   readonly #query: TransactionFenceOptions<Tx>['query'];
 
   constructor({ table, dialect, query }: Omit<Required<TransactionFenceOptions<Tx>>, 'transaction'>) {
     this.name = table;
+    this.#dialectName = dialect;
     this.#dialect = DIALECTS[dialect];
     this.#query = query;
   }
@@ -43,8 +45,19 @@ export class MarkTable<Tx> {
     try {
       await this.#query(sql, undefined);
     } catch (cause) {
+      await this.assertDialect(cause);
       throw (await this.rejects(sql)) ? createOuterTransactionError({ cause }) : cause;
     }
+  }
+
+  /** Call it after a statement has failed with `cause`. @throws TypeError if the database speaks another dialect */
+  async assertDialect(cause: unknown): Promise<void> {
+    const { probe, databases } = this.#dialect;
+    if (await this.rejects(probe))
+      throw new TypeError(
+        `the fence's dialect is '${this.#dialectName}', but your database isn't ${databases}. Correct the dialect option, or upgrade the database`,
+        { cause },
+      );
   }
 
   /** Whether the database is reachable, but rejects this statement. Error codes would differ for each library. */
@@ -83,5 +96,9 @@ function parseEntry(result: unknown): string | undefined {
   if (rows.length === 0) return undefined;
   const entry: unknown = Object(rows[0]).entry;
   if (typeof entry !== 'string' || !ENTRY_PATTERN.test(entry)) throw createRowsError();
+  if (rows.length > 1)
+    throw new Error(
+      "the fence's table has several rows for one lock. Empty it, and make the column name its primary key",
+    );
   return entry;
 }

@@ -19,7 +19,7 @@ export interface VerifiedSetup {
   readonly isSynchronous: boolean;
 }
 
-/** @throws TypeError if the functions are wrong, and Error if the table is missing */
+/** @throws TypeError if the functions or the dialect are wrong, and Error if the table is missing */
 export async function verifySetup<Tx>(
   table: MarkTable<Tx>,
   transaction: RunTransaction<Tx>,
@@ -44,7 +44,10 @@ export async function verifySetup<Tx>(
     pending = transaction(writeAndRollBack);
     await pending;
   } catch (error) {
-    if (!hasWritten) throw await explainFailure(table, error);
+    if (!hasWritten) {
+      await table.assertDialect(error);
+      throw await explainFailure(table, error);
+    }
     if ((await table.read(mark.name)) === undefined) return { isSynchronous: pending === undefined };
     throw new TypeError(
       "a row that the fence wrote has survived a rollback. The fence's transaction function must start a new transaction, " +

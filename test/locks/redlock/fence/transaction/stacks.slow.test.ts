@@ -77,10 +77,11 @@ function testContract(getDatabase: () => Database, getGlue: () => Glue): void {
   });
 
   it('keeps the data correct wherever the holder is paused, unlike the lock alone', async () => {
-    const expected =
-      getGlue().dialect === 'mysql'
-        ? { pauses: 18, rejected: 12 }
-        : { pauses: 14, rejected: getDatabase().hasWaiter ? 8 : 6 };
+    const expected = {
+      postgres: { pauses: 14, rejected: 8 },
+      mysql: { pauses: 18, rejected: 12 },
+      sqlite: { pauses: 16, rejected: 8 },
+    }[getGlue().dialect];
     expect(await tryEveryPause(getDatabase(), getGlue(), 'fence')).toEqual({ ...expected, damaged: 0 });
     expect((await tryEveryPause(getDatabase(), getGlue(), 'none')).damaged).toBeGreaterThan(0);
   });
@@ -107,6 +108,14 @@ function testContract(getDatabase: () => Database, getGlue: () => Glue): void {
     await select(PRUNE.replace(NOW.postgres, NOW[getGlue().dialect]));
     expect(await entry.transaction(() => 7)).toBe(7);
     expect(await select('SELECT name FROM tidelock_fences')).toHaveLength(1);
+  });
+
+  it('explains a wrong dialect', async () => {
+    const others = (['postgres', 'mysql', 'sqlite'] as const).filter((each) => each !== getGlue().dialect);
+    for (const dialect of others)
+      await expect(transactionFence({ ...getGlue(), dialect }).enter(await acquire())).rejects.toThrow(
+        `dialect is '${dialect}', but`,
+      );
   });
 
   it('explains a missing table', async () => {
@@ -197,6 +206,14 @@ describe.runIf(hasPostgres && isInstalled('prisma', 'mariadbd'))("the manual's s
         ).rejects.toThrow('must use InnoDB');
       });
 
+    if (name === 'mysql2')
+      it('explains a table without a primary key', async () => {
+        await servers.mysql.select('CREATE TABLE keyless AS SELECT * FROM tidelock_fences');
+        const fence = transactionFence({ ...stack.glue, table: 'keyless' });
+        await fence.enter(await acquire());
+        await expect(fence.enter(await acquire())).rejects.toThrow('primary key');
+      });
+
     if (name === 'pg')
       it("lets the next holder in when PostgreSQL ends a paused holder's transaction", async () => {
         captureWarnings('TIDELOCK_FENCE');
@@ -219,6 +236,15 @@ describe.runIf(hasPostgres && isInstalled('prisma', 'mariadbd'))("the manual's s
       () => sqlite,
       () => sqlite.glue,
     );
+
+    it('works with a library that drops the rows of an INSERT, as Sequelize does', async () => {
+      const query: Glue['query'] = async (sql, tx) => {
+        const rows = await sqlite.glue.query(sql, tx);
+        return [sql.startsWith('INSERT') ? undefined : rows, {}];
+      };
+      const entry = await transactionFence({ ...sqlite.glue, query }).enter(await acquire());
+      expect(await entry.transaction(() => 7)).toBe(7);
+    });
 
     it("runs better-sqlite3's synchronous transactions, and rejects an asynchronous callback", async () => {
       const { glue, db, close } = (await project.open('sqlite', 'better-sqlite3')) as Stack & {

@@ -273,6 +273,8 @@ describe('a transaction', () => {
 describe('the setup', () => {
   it.each<[string, Partial<Options>, string]>([
     ['an unknown dialect', { dialect: 'oracle' as never }, 'dialect must be'],
+    ["MySQL's dialect", { dialect: 'mysql' }, "dialect is 'mysql', but"],
+    ["SQLite's dialect", { dialect: 'sqlite' }, "dialect is 'sqlite', but"],
     ['no query function', { query: undefined as never }, 'query must be a function'],
     ['SQL as the table', { table: 't; DROP TABLE ledger' }, 'is not a valid table'],
     ['a missing table', { table: 'absent' }, 'add it in a migration: CREATE TABLE absent (name'],
