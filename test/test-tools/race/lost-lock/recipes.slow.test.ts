@@ -26,7 +26,7 @@ function readSample(path: string, start: string, end: string): string {
   return rest.slice(0, rest.indexOf(end));
 }
 
-interface Recipe extends Pick<ExploreOptions, 'setup'> {
+interface Recipe extends Pick<ExploreOptions, 'setup' | 'sharesMemory'> {
   /** Defines `call`, which two callers then run. If it has a parameter, each passes another number. */
   readonly code: string;
   readonly names?: Readonly<Record<string, unknown>>;
@@ -101,6 +101,7 @@ if (IS_SOAK)
     const read = (start: string) => readSample('docs/recipes/mongodb.md', start, '```');
     await checkRecipe({
       code: `${read('const DUPLICATE_KEY')}${read('function deposit')}const call = () => deposit(1);`,
+      sharesMemory: false,
       names: { client, wallets, ledger, randomUUID: () => randomUUID() },
       setup: () =>
         Promise.all([ledger.deleteMany(), wallets.replaceOne({ _id: 7 }, { balance: 0 }, { upsert: true })]),
