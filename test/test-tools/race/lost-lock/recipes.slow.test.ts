@@ -82,7 +82,7 @@ it('SqlFence protects a row', async () => {
 
 it('the example service credits every top-up that it confirms', () =>
   checkRecipe({
-    code: `${readSample('examples/24-service.ts', 'const fence', 'let isStopping')}
+    code: `${readSample('examples/24-service.ts', 'const fence', 'const server =')}
       const call = async (id) => {
         const [status, body] = await handle({ method: 'PUT', url: '/accounts/ada/top-ups/' + id });
         return { status, body };
