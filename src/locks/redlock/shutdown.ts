@@ -52,7 +52,7 @@ export class Shutdown {
   readonly #services: SharedServices;
   readonly #work: RunningWork;
   #phase: Phase = { kind: 'open' };
-  /** The options of the first call of `close`. */
+  /** The options of the first call of `close`. A call that hurries it can add `drainMs`. */
   #options: CloseOptions = {};
   #timeoutMs = DEFAULT_TIMEOUT_MS;
   #closed: Promise<void> | undefined;
@@ -107,9 +107,16 @@ export class Shutdown {
   /** Applies the limits of a repeated call if they are shorter. Defaults don't count, so `await using` can't cut a drain short. */
   #hurry({ drainMs, timeoutMs = Number.POSITIVE_INFINITY }: CloseOptions): void {
     const phase = this.#phase;
-    this.#timeoutMs = Math.min(this.#timeoutMs, timeoutMs);
-    if (phase.kind === 'draining' && drainMs !== undefined) phase.limit.shortenTo(drainMs);
-    if (phase.kind === 'stopping') phase.limit.shortenTo((drainMs ?? 0) + timeoutMs);
+    if (phase.kind === 'draining') {
+      this.#timeoutMs = Math.min(this.#timeoutMs, timeoutMs);
+      if (drainMs !== undefined) phase.limit.shortenTo(drainMs);
+      return;
+    }
+    const totalMs = (drainMs ?? 0) + timeoutMs;
+    if (phase.kind !== 'stopping' || totalMs >= this.#timeoutMs) return;
+    // A call with `drainMs` must not cause an early release of locks that are in use.
+    if (drainMs !== undefined) this.#options = { ...this.#options, drainMs };
+    phase.limit.shortenTo(totalMs);
   }
 
   async #run({ drainMs }: CloseOptions): Promise<void> {

@@ -77,11 +77,9 @@ export function runWhileHeld<T>(lock: Lock, world: World, callback: (lock: Lock)
     const forgetEnd = held.onEnd(() => {
       if (!held.isTransferred) timer = world.setTimer(giveUp, LOCK_LOSS_GRACE_MS, { keepsAlive: true });
     });
-    const onFinished = () => {
+    const stopWatching = () => {
       forgetEnd();
       timer?.cancel();
-      // The caller already gets an error, which one from its telemetry must not replace.
-      if (held.isAbandoned) lock.release().catch(() => {});
     };
     const onResult = (result: T) => {
       try {
@@ -90,13 +88,13 @@ export function runWhileHeld<T>(lock: Lock, world: World, callback: (lock: Lock)
       } catch (loss) {
         reject(loss);
       }
-      onFinished();
+      stopWatching();
     };
     const onError = (error: unknown) => {
       if (isGivenUp && held.lossError !== undefined) held.lossError.cause ??= error;
       else if (held.signal.aborted && !held.isTransferred) addCause(error, held.signal.reason);
       reject(error);
-      onFinished();
+      stopWatching();
     };
     callback(lock).then(onResult, onError);
   });

@@ -1,6 +1,6 @@
 /** Draining with `close({ drainMs })`. */
 import { describe, expect, it } from 'vitest';
-import type { CloseOptions, LockOptions } from '../../../src/redlock.ts';
+import type { CloseOptions, LockOptions, Redlock } from '../../../src/redlock.ts';
 import { advanceTime, advanceUntilSettled, serviceFixture } from '../../support/redlock/quorum.ts';
 import { captureWarnings } from '../../support/warnings.ts';
 
@@ -195,30 +195,44 @@ it.each<[CloseOptions, number, CloseOptions, number]>([
   },
 );
 
+it('a drain that hurries a plain close() leaves a lock that is in use to expire', async () => {
+  const warnings = captureWarnings('TIDELOCK_SHUTDOWN');
+  const { trueClock, pod, pause } = serviceFixture();
+  const locks = pod();
+  void errorOf(locks.using('job', () => pause(5_000)));
+  await advanceTime(trueClock, 0);
+  await Promise.all([locks.close(), locks.close({ drainMs: 0, timeoutMs: 0 })]);
+  await expect(pod().acquire('job', { waitMs: 0 })).rejects.toMatchObject({ isContention: true });
+  expect(warnings).toEqual([expect.stringContaining('left to expire')]);
+});
+
 describe.each([1, 3])('after a drain on %i servers has timed out', (count) => {
-  it.each([
-    ['release()', 26_000],
-    ['a callback that returns', 25_500],
-    ['a callback that returns', 40_000],
-    ['a callback that throws', 40_000],
-  ])('%s after %i ms frees the lock, which stays until then', async (how, workMs) => {
+  const options = { ttlMs: 3_600_000, reentrant: true };
+  type Job = (locks: Redlock, work: () => Promise<void>) => Promise<unknown>;
+
+  /** Returns what another process gets if it waits for the lock for a minute. */
+  async function waitAsRival(job: Job, workMs: number) {
     captureWarnings('TIDELOCK_SHUTDOWN');
     const { trueClock, pod, pause } = serviceFixture(count);
     const locks = pod();
-    const options = { ttlMs: 3_600_000 };
-    const work = async () => {
-      await pause(workMs);
-      if (how === 'a callback that throws') throw new Error('failed');
-    };
-    if (how === 'release()')
-      void locks.acquire('job', options).then((lock) => work().then(() => lock.release()));
-    else void errorOf(locks.using('job', options, work));
+    void errorOf(job(locks, () => pause(workMs)));
     await advanceTime(trueClock, 0);
     void locks.close(DRAIN);
-    const rival = pod().acquire('job', { waitMs: 60_000 });
-    expect(await advanceUntilSettled(trueClock, rival, 250)).toMatchObject({
-      value: { isHeld: true },
-      tookMs: workMs,
-    });
+    return advanceUntilSettled(trueClock, pod().acquire('job', { waitMs: 60_000 }), 250);
+  }
+
+  it.each<[string, Job]>([
+    [
+      'acquire',
+      (locks, work) => locks.acquire('job', options.ttlMs).then((lock) => work().then(() => lock.release())),
+    ],
+    ['using', (locks, work) => locks.using('job', options, (lock) => work().then(() => lock.release()))],
+  ])('release() frees a lock from %s, which stays until then', async (_method, job) => {
+    expect(await waitAsRival(job, 40_000)).toMatchObject({ value: { isHeld: true }, tookMs: 40_000 });
+  });
+
+  it.each(['job', 'other'])('a lock stays while a nested callback for %s is still running', async (name) => {
+    const job: Job = (locks, work) => locks.using('job', options, () => locks.using(name, options, work));
+    expect((await waitAsRival(job, 90_000)).value).toMatchObject({ isContention: true });
   });
 });
