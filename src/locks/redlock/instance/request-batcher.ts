@@ -311,6 +311,7 @@ export class RequestBatcher {
     const prefix = this.#callPrefixOf(request);
     const first = this.#firstKeyOf(request, prefix);
     if (prefix.needsCheck === true) this.#restartCheck.beforeCall(first, request.script === 'peek');
+    if (this.isSharded && prefix.needsCheck === true) this.health.onSlotCall(first);
     const { keys, args, tag } = this.#callArgumentsOf(
       batch.length === 1 ? request : this.#merger.merge(batch),
       prefix,
@@ -358,6 +359,7 @@ export class RequestBatcher {
    */
   #onReply(flight: InFlightCall, record: string, reply: unknown): void {
     const prefix = this.#callPrefixOf(flight.batch[0]!.request);
+    if (this.isSharded && !isError(reply)) this.health.onSlotReply(record);
     if (isError(reply)) {
       redactArguments(reply);
       nameMissingPermission(reply, Object.values(this.#options.scripts), this.#options.prefix);

@@ -48,6 +48,11 @@ export class ServerHealth implements TimedOperation {
   /** When the server was last known to be silent, if ever. */
   #lastSilentAtMs: number | undefined;
   #retryAtMs = 0;
+  /**
+   * When each hash slot, named by its restart record, was first asked after its last reply. In a cluster, the replies of
+   * other nodes hide that one has stalled.
+   */
+  readonly #slotAskedAtMs = new Map<string, number>();
 
   constructor(instance: Instance, options: HealthOptions) {
     this.#instance = instance;
@@ -115,10 +120,11 @@ export class ServerHealth implements TimedOperation {
     return this.#progress.isQueuedInBurst(requestedAtMs) && !this.isStalled;
   }
 
-  /** Whether the server works, but is so distant or busy that a request made at this time may miss the instance timeout. */
-  expectsLateReply(requestedAtMs: number): boolean {
-    const isDistant = this.#progress.lagMs >= this.#options.timeoutMs / 2 && !this.isStalled;
-    return isDistant || this.isBusyAheadOf(requestedAtMs);
+  /** Like `isStalled`, but also true if only the cluster node with this restart record has stopped answering. */
+  isStalledFor(record: string): boolean {
+    const { world, timeoutMs } = this.#options;
+    const askedAtMs = this.#slotAskedAtMs.get(record) ?? Number.POSITIVE_INFINITY;
+    return this.isStalled || world.monotonicMs() - askedAtMs >= timeoutMs + MAX_SILENCE_MS;
   }
 
   /**
@@ -159,6 +165,15 @@ export class ServerHealth implements TimedOperation {
     if (this.#state.kind === 'silent') this.#lastSilentAtMs = nowMs;
     this.#state = hasFailed ? afterError(this.#state, error, nowMs) : afterReply(this.#state, isTimed);
     if (isTimed) this.#stopTiming();
+  }
+
+  onSlotCall(record: string): void {
+    if (!this.#slotAskedAtMs.has(record)) this.#slotAskedAtMs.set(record, this.#options.world.monotonicMs());
+  }
+
+  /** An error doesn't count as a reply, because it may be the client's own timeout. */
+  onSlotReply(record: string): void {
+    this.#slotAskedAtMs.delete(record);
   }
 
   /** A server that can't grant locks still answers releases, so only its votes say whether it can. */

@@ -28,21 +28,24 @@ export async function askForBlocker(caller: Caller, ahead: TurnHolder | undefine
   if (findKnownOutage(caller, ahead) !== undefined) return inferBlocker(caller, ahead);
   const { context, cancellation } = caller;
   const known = ahead?.describeHolder() ?? caller.describeHolder();
+  const keys = caller.keys[0]!;
   const askedAtMs = context.settings.world.monotonicMs();
   const { answers, failures } = await runQuery(context, {
-    request: holderQueryRequest(caller.keys[0]!),
+    request: holderQueryRequest(keys),
     parse: parseHolderReport,
     cancellation,
     awaitsSlowReplies: false,
   });
   cancellation.throwIfCancelled();
   if (!isQuorum(context.quorum, answers.length)) {
-    const unexpected = context.batchers.map(({ health }, index) =>
-      failures[index]?.kind === 'timed-out' && health.expectsLateReply(askedAtMs)
-        ? undefined
-        : failures[index],
-    );
-    return { holder: known, outage: asOutage(caller, toVerdicts(context, unexpected)) };
+    // One timeout can't tell a slow server from a frozen one, so it only counts after a longer silence.
+    const confirmed = context.batchers.map((batcher, index) => {
+      const { health } = batcher;
+      const mayBeSlow =
+        health.isBusyAheadOf(askedAtMs) || !health.isStalledFor(batcher.restartRecordKeyFor(keys.lock));
+      return failures[index]?.kind === 'timed-out' && mayBeSlow ? undefined : failures[index];
+    });
+    return { holder: known, outage: asOutage(caller, toVerdicts(context, confirmed)) };
   }
   const [found] = listPossibleHolders(answers, context.quorum);
   const holder = known ?? (found && parseHolder(found.value, found.remainingMs));

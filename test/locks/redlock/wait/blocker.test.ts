@@ -121,6 +121,47 @@ describe.each(KINDS)('%s', (_kind, names, options) => {
     expect(await contend(fixture, locks)).toEqual([expected]);
   });
 
+  // Who holds the lock, the round trips to its node and to another node, and whether that is contention.
+  it.each([
+    ['this process', 300, 1, true],
+    ['another process', 300, 1, true],
+    ['this process', 60_000, 1, false],
+    ['this process', 60_000, 300, false],
+    ['another process', 60_000, 300, false],
+    ['nobody', 60_000, 300, false],
+  ])(
+    'held by %s on a cluster node that takes %i ms, beside one that takes %i ms, has isContention %s',
+    async (holder, ownMs, otherMs, expected) => {
+      const { trueClock, pod, pause } = serviceFixture();
+      let isSlow = false;
+      const asCluster = (instance: Instance): Instance => ({
+        ...instance,
+        isCluster: true,
+        evaluate: async (script, keys, ...rest) => {
+          if (isSlow) await pause(keys.some((key) => key.includes('{job}')) ? ownMs : otherMs);
+          return instance.evaluate(script, keys, ...rest);
+        },
+      });
+      const locks = pod({}, asCluster);
+      await locks.using(names, ignore);
+      if (holder !== 'nobody')
+        await (holder === 'this process' ? locks : pod({}, asCluster)).acquire(names, {
+          ...options,
+          shared: false,
+        });
+      isSlow = true;
+      for (let ms = 0; ms < 4_000; ms += 100) void pause(ms).then(() => locks.inspect('other').catch(ignore));
+      const calls = [0, 1_500, 1_750, 2_000, 2_250, 2_500].map((delayMs) =>
+        pause(delayMs)
+          .then(() => locks.acquire(names, { ...options, waitMs: 500 }))
+          .catch((error: LockUnavailable) => error.isContention),
+      );
+      await advanceUntilSettled(trueClock, Promise.all(calls), 50);
+      // The first call can't tell yet whether the node is slow or frozen.
+      expect(new Set(await Promise.all(calls.slice(1)))).toEqual(new Set([expected]));
+    },
+  );
+
   describe.each(['this process', 'another process'])('on a cluster, held by %s', (holder) => {
     /** Starts a call, and lets the fault begin while it waits. */
     async function giveUp(fault: keyof typeof FAULTS, waitMs: number, abortAfterMs = 60_000) {
@@ -135,10 +176,15 @@ describe.each(KINDS)('%s', (_kind, names, options) => {
       return advanceUntilSettled(trueClock, call, 10);
     }
 
-    it('reports a stall within one instance timeout after waitMs', async () => {
+    it('rejects within one instance timeout after waitMs, with contention while a stall is new', async () => {
       const { value, tookMs } = await giveUp('frozen', 100);
-      expect(value).toMatchObject({ isContention: false, message: expect.stringContaining('no answer') });
+      expect(value).toMatchObject({ isContention: true });
       expect(tookMs).toBeLessThanOrEqual(300);
+    });
+
+    it('reports a stall that has lasted', async () => {
+      const { value } = await giveUp('frozen', 2_500);
+      expect(value).toMatchObject({ isContention: false, message: expect.stringContaining('no answer') });
     });
 
     it.each([
@@ -153,6 +199,10 @@ describe.each(KINDS)('%s', (_kind, names, options) => {
         });
       },
     );
+
+    it('reports contention if only its last query is slow', async () => {
+      expect((await giveUp('distant', 30)).value).toMatchObject({ isContention: true });
+    });
 
     it('reports contention if every reply takes longer than the instance timeout', async () => {
       expect((await giveUp('distant', 2_000)).value).toMatchObject({ isContention: true });
