@@ -3,9 +3,17 @@ import { describe, expect, it } from 'vitest';
 import type { Lock, Redlock } from '../../../../src/redlock.ts';
 import { advanceTime, serviceFixture } from '../../../support/redlock/quorum.ts';
 
+interface DelayedRequest {
+  readonly script: string;
+  readonly spareAfterMs: number;
+  readonly delayMs: number;
+  /** Polls and extensions use the same script. */
+  readonly isPoll?: boolean;
+}
+
 /** Returns whether the third server stores the lock after it has granted the delayed request, and after the repeat has failed. */
 async function delayAcrossRestart(
-  { script: late, spareAfterMs, delayMs }: { script: string; spareAfterMs: number; delayMs: number },
+  { script: late, spareAfterMs, delayMs, isPoll }: DelayedRequest,
   finish: (lock: Lock) => Promise<unknown>,
 ): Promise<boolean[]> {
   const { trueClock, nodes, pod } = serviceFixture(3);
@@ -22,7 +30,7 @@ async function delayAcrossRestart(
     script === late ? { requestDelayMs: arrivalMs - trueClock.monotonicMs() } : {};
   const lock = await locks.acquire('job');
   await advanceTime(trueClock, 250, 50);
-  await lock.extend();
+  await (isPoll ? advanceTime(trueClock, 400, 50) : lock.extend());
   await finish(lock);
   await advanceTime(trueClock, 0);
   node.linkBehaviour = () => ({});
@@ -40,11 +48,12 @@ async function delayAcrossRestart(
 }
 
 describe.each([
-  { script: 'acquire', spareAfterMs: 0, delayMs: 5_000 },
-  { script: 'join', spareAfterMs: 20, delayMs: 5_000 },
+  { name: 'an acquisition', script: 'acquire', spareAfterMs: 0, delayMs: 5_000 },
+  { name: 'a copy', script: 'join', spareAfterMs: 20, delayMs: 5_000 },
   // An extension only reclaims a lock during the grace period.
-  { script: 'extend', spareAfterMs: 0, delayMs: 1_000 },
-])('a discarded grant of $script whose repeat fails', (request) => {
+  { name: 'an extension', script: 'extend', spareAfterMs: 0, delayMs: 1_000 },
+  { name: 'a poll', script: 'extend', spareAfterMs: 0, delayMs: 1_400, isPoll: true },
+])('a discarded grant of $name whose repeat fails', (request) => {
   it('is released if the lock has been released', async () => {
     expect(await delayAcrossRestart(request, (lock) => lock.release())).toEqual([true, false]);
   });
@@ -52,4 +61,28 @@ describe.each([
   it('is kept if the lock has been transferred', async () => {
     expect(await delayAcrossRestart(request, (lock) => lock.transfer())).toEqual([true, true]);
   });
+});
+
+it("a discarded grant of a reader's reservation whose repeat fails is released", async () => {
+  const { trueClock, node, pod } = serviceFixture();
+  const writer = await pod().acquire('job', 60_000);
+
+  // The reader gives up before its requests for a reservation arrive.
+  const arrivalMs = trueClock.monotonicMs() + 20_000;
+  node.linkBehaviour = (script) =>
+    script === 'wait' ? { requestDelayMs: arrivalMs - trueClock.monotonicMs() } : {};
+  const reading = pod()
+    .acquire('job', { shared: true, waitMs: 3_000 })
+    .catch((error: unknown) => error);
+  await advanceTime(trueClock, 19_900, 100);
+  expect(await reading).toMatchObject({ isContention: true });
+  await writer.release();
+
+  node.linkBehaviour = (script) =>
+    script === 'check' ? { requestDelayMs: 400 } : script === 'wait' ? { fault: 'refused' } : {};
+  node.reconnect();
+  await advanceTime(trueClock, 200, 50);
+  expect(node.holder('job')).not.toBeNull();
+  await advanceTime(trueClock, 400, 50);
+  expect(node.holder('job')).toBeNull();
 });
