@@ -13,6 +13,7 @@ import type { Holder } from '../core/holder.ts';
 import { instancesWithoutLock, type Round } from '../core/round.ts';
 import { graceEndIn, parseExtensionVote, parseVote } from '../core/vote.ts';
 import type { Verdict } from '../error.ts';
+import type { AnswerListener, GrantOwner } from '../instance/request-batcher.ts';
 import type { AsyncContext } from '../scheduling/async-context.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 import type { LockWatcher, RecordWatch, WatchedLock } from './lock-watcher.ts';
@@ -30,7 +31,7 @@ const MAX_COPY_RETRY_MS = 1_000;
 export const MIN_VERIFY_INTERVAL_MS = 50;
 
 /** The lock to keep. */
-export interface MaintainedLock {
+export interface MaintainedLock extends GrantOwner {
   readonly holder: Holder;
   readonly winningRound: { readonly round: Round };
   readonly asyncContext: AsyncContext;
@@ -39,8 +40,6 @@ export interface MaintainedLock {
   readonly askedAtMs: number;
   /** Whether somebody is waiting to hear of the lock's loss. */
   readonly isWatched: boolean;
-  /** Called when an instance has stored the lock, or confirms that it has it. */
-  onStoredAtInstance(instance: number): void;
   markLost(verdicts: readonly Verdict[]): void;
 }
 
@@ -77,13 +76,13 @@ export class LockMaintainer implements WatchedLock {
   copyToInstances(missing: readonly number[], retryMs = FIRST_COPY_RETRY_MS): void {
     const request = missing.length > 0 ? this.#lock.holder.copy() : undefined;
     if (request === undefined) return;
-    for (const index of missing)
-      this.#context.batchers[index]?.send(request, (answer, _instance, wasGrantDiscarded) => {
-        const vote = parseVote(answer);
-        this.#context.batchers[index]?.health.onVote(vote);
-        if (vote.kind === 'granted' || wasGrantDiscarded) this.#lock.onStoredAtInstance(index);
-        if (vote.kind === 'held' && this.#lock.isHeld) this.#retryCopy(index, retryMs);
-      });
+    const { batchers } = this.#context;
+    const onAnswer: AnswerListener = (answer, index) => {
+      const vote = parseVote(answer);
+      batchers[index]?.health.onVote(vote);
+      if (vote.kind === 'held' && this.#lock.isHeld) this.#retryCopy(index, retryMs);
+    };
+    for (const index of missing) batchers[index]?.send(request, onAnswer, this.#lock);
   }
 
   #retryCopy(instance: number, delayMs: number): void {
@@ -143,19 +142,19 @@ export class LockMaintainer implements WatchedLock {
     batchers.forEach((batcher, index) => {
       if (unanswered[index]! >= maxUnanswered) return;
       unanswered[index]!++;
-      batcher.send(request, (answer, _instance, wasGrantDiscarded) => {
+      const countAnswer: AnswerListener = (answer) => {
         const vote = parseExtensionVote(answer);
         unanswered[index] = 0;
         verdicts[index] = { instance: batcher.instance.name, ...vote };
         if (this.#watch)
           this.#watcher.onAnswer(this.#watch, index, vote.kind === 'down' ? undefined : graceEndIn(answer));
-        if (vote.kind === 'granted' || wasGrantDiscarded) this.#lock.onStoredAtInstance(index);
         // Until a quorum of instances reports that they no longer have the lock, no other client can acquire it.
         const isLost = verdicts.filter(({ kind }) => kind === 'lost').length >= quorum.votes;
         // A renewal outdates the earlier answers, because those instances may have got a copy since.
         if (isLost && deadline.lease === polledLease) this.#lock.markLost(verdicts);
         onAnswer?.(index);
-      });
+      };
+      batcher.send(request, countAnswer, this.#lock);
     });
     return true;
   }

@@ -77,17 +77,24 @@ export interface BatcherOptions extends ProbeListeners, HealthOptions {
   readonly merger?: RequestMerger;
 }
 
-/**
- * Receives the answer and the instance's index.
- * @param wasGrantDiscarded whether the request was granted before a restart check, and then repeated. The instance may store
- * the lock even if it has refused the repeat
- */
-export type AnswerListener = (answer: unknown, instance: number, wasGrantDiscarded?: boolean) => void;
+/** Receives the answer and the instance's index. */
+export type AnswerListener = (answer: unknown, instance: number) => void;
+
+/** Responsible for releasing a lock that a request stores. */
+export interface GrantOwner {
+  /**
+   * Called after the listener if the instance has stored or extended the lock. The answer may still be a failure: a grant
+   * from before a restart check isn't a vote, so its request is repeated.
+   */
+  onStoredAtInstance(instance: number, answer: unknown): void;
+}
 
 interface QueuedRequest {
   readonly request: Request;
   readonly listener: AnswerListener;
-  wasGrantDiscarded?: true;
+  readonly owner: GrantOwner | undefined;
+  /** Set if the instance has granted the request before a restart check. */
+  isStored?: true;
 }
 
 /** A script call that hasn't been answered. */
@@ -176,16 +183,16 @@ export class RequestBatcher {
    *
    * The listener is called exactly once, and never synchronously.
    */
-  send(request: Request, listener: AnswerListener): void {
+  send(request: Request, listener: AnswerListener, owner?: GrantOwner): void {
     const isBusy = this.#backlog.bytes > 0 || this.#queuedRequests.length > 0 || this.#expectsBatch;
     if (this.#queuedRequests.length === 0) this.#queuedAtMs = this.#options.world.monotonicMs();
     if (!isBusy && this.#repliesAsynchronously && this.#slotRecords === undefined) {
-      this.#sendBatch([{ request, listener }], true);
+      this.#sendBatch([{ request, listener, owner }], true);
       return;
     }
     if (this.#queuedRequests.length === 0)
       (isBusy && this.#repliesAsynchronously ? this.#endOfTurn : this.#endOfTick).add(this.#onFlushDue);
-    this.#queuedRequests.push({ request, listener });
+    this.#queuedRequests.push({ request, listener, owner });
   }
 
   /** Passes the batched requests to the client now, so that its next command can't overtake them. */
@@ -408,18 +415,25 @@ export class RequestBatcher {
     if (reply === batch.length) {
       for (let i = 0; i < batch.length; i++) {
         const queued = batch[i]!;
-        queued.listener(expectedAnswerOf(queued), this.#instanceIndex);
+        this.#notify(queued, expectedAnswerOf(queued));
       }
       return;
     }
     const answers = isError(reply) ? undefined : parseAnswers(reply, batch.map(expectedAnswerOf));
-    for (const [i, { request, listener, wasGrantDiscarded }] of batch.entries()) {
+    for (const [i, queued] of batch.entries()) {
+      const { request, listener, owner } = queued;
       const answer = answers?.[i] ?? (isError(reply) ? reply : [reply]);
       if (isError(answer)) this.#releaseRetries.add(request);
       const fallback = request.fallback?.(answer);
-      if (fallback !== undefined) this.send(fallback, listener);
-      else listener(answer, this.#instanceIndex, wasGrantDiscarded);
+      if (fallback !== undefined) this.send(fallback, listener, owner);
+      else this.#notify(queued, answer);
     }
+  }
+
+  #notify({ listener, owner, isStored }: QueuedRequest, answer: unknown): void {
+    listener(answer, this.#instanceIndex);
+    if (owner !== undefined && (isStored || isGrant(answer)))
+      owner.onStoredAtInstance(this.#instanceIndex, answer);
   }
 }
 
@@ -444,9 +458,11 @@ function groupByScriptAndSlot(
 
 function markDiscardedGrants(batch: readonly QueuedRequest[], reply: unknown): void {
   const answers = parseAnswers(reply, batch.map(expectedAnswerOf)) ?? [];
-  for (const [i, answer] of answers.entries())
-    if (parseVote(answer).kind === 'granted' || hasKeyword(answer, 'extended'))
-      batch[i]!.wasGrantDiscarded = true;
+  for (const [i, answer] of answers.entries()) if (isGrant(answer)) batch[i]!.isStored = true;
+}
+
+function isGrant(answer: unknown): boolean {
+  return hasKeyword(answer, 'extended') || parseVote(answer).kind === 'granted';
 }
 
 function expectedAnswerOf({ request }: QueuedRequest): number {

@@ -17,9 +17,8 @@ import {
   releaseRequest,
   stopReservingRequest,
 } from '../core/request.ts';
-import { parseVote } from '../core/vote.ts';
 import type { Verdict } from '../error.ts';
-import type { AnswerListener } from '../instance/request-batcher.ts';
+import type { GrantOwner } from '../instance/request-batcher.ts';
 import { flushRequests } from '../voting/quorum-context.ts';
 import type { Caller } from '../wait/caller.ts';
 import type { CallerGroup, GroupMember } from '../wait/caller-group.ts';
@@ -108,9 +107,8 @@ export class ReadLockKind extends GroupKind {
       this.context.tokenHints.highest,
       place,
     );
-    this.#send(instances, request, (answer, instance, wasGrantDiscarded) => {
-      if (parseVote(answer).kind === 'granted' || wasGrantDiscarded)
-        passOn(this.context.batchers[instance], claim, RESERVATION_TTL_MS);
+    this.#send(instances, request, {
+      onStoredAtInstance: (instance) => passOn(this.context.batchers[instance], claim, RESERVATION_TTL_MS),
     });
     flushRequests(this.context);
   }
@@ -135,7 +133,7 @@ export class ReadLockKind extends GroupKind {
     this.#send(instances, releaseRequest(claim, audience, RESERVATION_TTL_MS));
   }
 
-  #send(instances: readonly number[], request: Request, listener: AnswerListener = () => {}): void {
-    for (const instance of instances) this.context.batchers[instance]?.send(request, listener);
+  #send(instances: readonly number[], request: Request, owner?: GrantOwner): void {
+    for (const instance of instances) this.context.batchers[instance]?.send(request, () => {}, owner);
   }
 }

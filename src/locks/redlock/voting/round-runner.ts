@@ -27,7 +27,7 @@ import type { Lease } from '../core/validity.ts';
 import { holderValueIn, isUnavailableVote, parseExtensionVote, parseVote, type Vote } from '../core/vote.ts';
 import type { Verdict } from '../error.ts';
 import { type BlockingHolder, parseHolder } from '../failure/holder.ts';
-import type { AnswerListener } from '../instance/request-batcher.ts';
+import type { AnswerListener, GrantOwner } from '../instance/request-batcher.ts';
 import type { ServerHealth } from '../instance/server-health.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
@@ -68,7 +68,7 @@ type Rival = Extract<Vote, { kind: 'held' }> & { readonly value: string | undefi
 /** An unanswered request is resent after this many instance timeouts. The threshold then doubles each time. */
 const TIMEOUTS_BEFORE_FIRST_RESEND = 3;
 
-export class RoundRunner implements TimedOperation {
+export class RoundRunner implements TimedOperation, GrantOwner {
   readonly claim: Claim;
   readonly ballot: Ballot;
   readonly #context: QuorumContext;
@@ -93,7 +93,7 @@ export class RoundRunner implements TimedOperation {
   #onAnswered: (() => void) | undefined;
   #removeCancelListener: (() => void) | undefined;
   #rivals: Map<number, Rival> | undefined;
-  readonly #onAnswer: AnswerListener = (answer, instance, wasGrantDiscarded) => {
+  readonly #onAnswer: AnswerListener = (answer, instance) => {
     this.#params.onAnswer?.(answer, instance);
     const vote = this.#params.request.isAcquisition ? parseVote(answer) : parseExtensionVote(answer);
     if (vote.kind === 'held')
@@ -102,7 +102,6 @@ export class RoundRunner implements TimedOperation {
     // During a grace period, a server extends locks but grants none.
     if (this.#params.request.isAcquisition) this.#healthOf(instance).onVote(vote);
     this.#countVote(instance, vote, false);
-    if (wasGrantDiscarded && isUnavailableVote(vote)) this.#onDiscardedGrant(instance);
   };
 
   constructor(context: QuorumContext, params: RoundParams, ballot = new Ballot(context, params)) {
@@ -230,7 +229,7 @@ export class RoundRunner implements TimedOperation {
   }
 
   #ask(instance: number): void {
-    this.#context.batchers[instance]?.send(this.#params.request, this.#onAnswer);
+    this.#context.batchers[instance]?.send(this.#params.request, this.#onAnswer, this);
   }
 
   /**
@@ -392,7 +391,6 @@ export class RoundRunner implements TimedOperation {
       ballot.phase,
       isRaise ? ballot.countTokenRaiseVote(instance, vote) : ballot.countVote(instance, vote),
     );
-    if (vote.kind === 'granted') this.#params.onGrant?.(instance);
     if (ballot.roundIfStarted !== undefined) this.#skipUnresponsive();
     if (this.#onAnswered !== undefined && !this.expectsAnswer) this.#onAnswered();
     if (this.#unansweredInstances?.delete(instance) !== true) return;
@@ -400,11 +398,11 @@ export class RoundRunner implements TimedOperation {
     if (vote.kind !== 'held' && vote.kind !== 'granted') this.pendingReleases.releaseUnusedGrant(instance);
   }
 
-  /** The grant isn't a vote, but must be released like one that came late. */
-  #onDiscardedGrant(instance: number): void {
+  onStoredAtInstance(instance: number, answer: unknown): void {
     this.#params.onGrant?.(instance);
-    if (this.#params.request.isAcquisition && this.ballot.phase === 'lost')
-      this.pendingReleases.releaseLateGrant(instance);
+    if (!this.#params.request.isAcquisition || this.ballot.phase !== 'lost') return;
+    // The ballot only releases the grants that it has counted as votes.
+    if (isUnavailableVote(parseVote(answer))) this.pendingReleases.releaseLateGrant(instance);
   }
 
   /** @param before the round's phase before the event that had these effects */
