@@ -1,5 +1,4 @@
 /** Normalises script replies. Each client library returns strings and numbers in its own types. */
-import { isError } from '../base/error.ts';
 
 /**
  * Converts a reply to a number. Clients return integers as numbers, strings, bytes or, for large RESP3 integers,
@@ -16,32 +15,4 @@ export function toNumber(value: unknown): number {
 export function textOf(value: unknown): string | undefined {
   if (typeof value === 'string') return value;
   return value instanceof Uint8Array ? Buffer.from(value).toString('latin1') : undefined;
-}
-
-/**
- * Whether a cluster has refused a script because its hash slot is migrating, and its keys aren't all on one node. ioredis
- * retries such a script, and may give up at a redirection between the two nodes.
- */
-export function isSlotMigrationError(error: unknown): boolean {
-  return isError(error) && /\bTRYAGAIN\b|redirections.*\b(ASK|MOVED)\b/.test(error.message);
-}
-
-/** Whether a replica has refused a write, or the WAITAOF that follows one. After a failover, that can be the former master. */
-export function isReadOnlyError(error: unknown): boolean {
-  return isError(error) && /\bREADONLY\b|WAITAOF cannot be used with replica/.test(error.message);
-}
-
-/** Whether a sharded server has rejected a call because its keys are in different hash slots. */
-export function isCrossSlotError(error: unknown): boolean {
-  return isError(error) && /CROSSSLOT|(same|several|different) (hash )?slots?/i.test(error.message);
-}
-
-/** Whether the server has rejected a call because of a key's type or permissions, so that calls for other keys may work. */
-export function isKeyError({ message }: Error): boolean {
-  return /\bWRONGTYPE\b|\bNOPERM\b.* to access .*\bkeys?\b/.test(message);
-}
-
-/** Whether the server has closed an established connection. node-redis's error for an orderly close has no code. */
-export function isConnectionReset({ code, message }: NodeJS.ErrnoException): boolean {
-  return code === 'ECONNRESET' || code === 'EPIPE' || message === 'Socket closed unexpectedly';
 }

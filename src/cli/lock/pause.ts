@@ -1,7 +1,7 @@
 /** `tidelock pause-locks` and `tidelock resume-locks`: start and end a pause in which a server grants no new locks. */
 import pauseScript from '../../../lua/locks/operator/pause.lua';
 import resumeScript from '../../../lua/locks/operator/resume.lua';
-import { isCrossSlotError, isReadOnlyError } from '../../client/normalise-reply.ts';
+import { isCrossSlotError, isReadOnlyError } from '../../client/classify-error.ts';
 import { restartRecordKey } from '../../locks/redlock/core/key.ts';
 import { hideSecrets } from '../terminal/output.ts';
 import { DEFAULT_GRACE_MS } from './pause-record.ts';

@@ -7,7 +7,7 @@
  */
 
 import { formatInteger } from '../../../base/number/format-integer.ts';
-import { isSlotMigrationError } from '../../../client/normalise-reply.ts';
+import { isSlotMigrationError } from '../../../client/classify-error.ts';
 import { confirmedTokenKey, type ResourceKeys } from './key.ts';
 import { type NewValue, nameOf } from './lock-value.ts';
 import { hasKeyword } from './reply.ts';

@@ -3,7 +3,7 @@
  * how long that will take.
  */
 
-import { isConnectionReset, isReadOnlyError, isSlotMigrationError } from '../../../client/normalise-reply.ts';
+import { isConnectionReset, isReadOnlyError, isSlotMigrationError } from '../../../client/classify-error.ts';
 import type { CalledInstance } from '../core/call.ts';
 import type { Quorum } from '../core/quorum.ts';
 import type { Verdict } from './verdict.ts';

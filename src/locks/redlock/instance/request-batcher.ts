@@ -7,8 +7,8 @@
 import { isError } from '../../../base/error.ts';
 import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import { redactArguments } from '../../../base/input/credentials.ts';
+import { isCrossSlotError, isReadOnlyError } from '../../../client/classify-error.ts';
 import type { Instance, Unsubscribe } from '../../../client/instance.ts';
-import { isCrossSlotError, isReadOnlyError } from '../../../client/normalise-reply.ts';
 import { evalScript, type ScriptCall } from '../core/call.ts';
 import {
   buildCallArguments,

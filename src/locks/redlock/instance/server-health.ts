@@ -7,8 +7,8 @@
  * arrived, so a blocked event loop doesn't make a server look slow.
  */
 import type { World } from '../../../base/world.ts';
+import { isKeyError } from '../../../client/classify-error.ts';
 import type { Instance } from '../../../client/instance.ts';
-import { isKeyError } from '../../../client/normalise-reply.ts';
 import { isUnavailableVote, type Vote } from '../core/vote.ts';
 import type { SharedTimer, TimedOperation } from '../scheduling/shared-timer.ts';
 import { afterError, afterReply, afterTimeout, RESPONSIVE } from './responsiveness.ts';
