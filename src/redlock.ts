@@ -1,6 +1,6 @@
 /** Distributed locks on one Redis server or on a quorum of several: the Redlock algorithm with fencing tokens. */
 
-export type { EmbeddedEngine } from './client/engine.ts';
+export type { EmbeddedEngine } from './client/engine/embedded-engine.ts';
 export type { Instance, Script, Unsubscribe } from './client/instance.ts';
 export type { EvalClient } from './client/ioredis/adapter.ts';
 export type { EvaluateFunction, LockClient } from './client/lock/to-instance.ts';

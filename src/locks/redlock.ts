@@ -1,7 +1,7 @@
 /** The public `Redlock` class, which checks its arguments and connects the locks to the client libraries. */
 import { checkInteger } from '../base/input/option-value.ts';
 import { isCloudflareWorker } from '../base/platform/runtime.ts';
-import { unwrapConnection } from '../client/engine.ts';
+import { unwrapConnection } from '../client/engine/embedded-engine.ts';
 import { type LockClient, toInstances } from '../client/lock/to-instance.ts';
 import type { Quorum } from './redlock/core/quorum.ts';
 import { withClockCheck, worldOfClients, worldOfClock } from './redlock/engine-synced-clock.ts';

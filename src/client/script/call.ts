@@ -4,7 +4,8 @@
  */
 
 import { warn as emitWarning } from '../../base/input/warning.ts';
-import { type EmbeddedEngine, engineTransport } from '../engine.ts';
+import type { EmbeddedEngine } from '../engine/embedded-engine.ts';
+import { engineTransport } from '../engine/transport.ts';
 import type { EvalClient } from '../ioredis/adapter.ts';
 import { ioredisTransport } from '../ioredis/transport.ts';
 import { identityOf } from '../ioredis/wrapper.ts';

@@ -1,6 +1,6 @@
 /**
  * A connection to an engine without a socket or RESP. Like a socket, it stays with one process: it breaks when that
- * process stops, and then moves to the engine's master as soon as there is one. client/engine.ts turns it into an
+ * process stops, and then moves to the engine's master as soon as there is one. client/engine/adapter.ts turns it into an
  * instance for the locks, possibly in another copy of this package, so its members must keep their names.
  */
 import { checkDuration } from '../../base/input/option-value.ts';

@@ -9,7 +9,7 @@
 import type { ClockWorld, ManualClock } from '../../base/clock/manual-clock.ts';
 import { describeValue } from '../../base/input/option-value.ts';
 import { RealWorld, type Timer, type TimerOptions, type World } from '../../base/world.ts';
-import { unwrapConnection } from '../../client/engine.ts';
+import { unwrapConnection } from '../../client/engine/embedded-engine.ts';
 import type { Instance } from '../../client/instance.ts';
 import { warnOfUnsyncedClock } from './instance/warning.ts';
 

@@ -1,7 +1,7 @@
 /** Reaches every master of a client, for the FUNCTION command, and queues FCALL in pipelines. */
 
 import type { Send } from '../../client/direct-command.ts';
-import { whenResponsive } from '../../client/engine.ts';
+import { whenResponsive } from '../../client/engine/transport.ts';
 import { withoutReconnectOnError } from '../../client/ioredis/expected-error.ts';
 import { type CallingClient, callOnIoredis } from '../../client/ioredis/transport.ts';
 import {

@@ -22,7 +22,7 @@ export interface InteractiveCommand {
 
 /**
  * The output side of a session: a network connection or an in-process caller. The lock clients of released versions
- * implement it too (see client/engine.ts), so its required methods must keep their names.
+ * implement it too (see client/engine/session.ts), so its required methods must keep their names.
  */
 export interface Peer {
   /** Sends an out-of-band message, such as a published message. */

@@ -15,7 +15,7 @@ import { checkInteger } from '../../../base/input/option-value.ts';
 import { optionNames, warnOfUnknownOptions } from '../../../base/option-name.ts';
 import type { CommandArgument } from '../../../base/plain/plain-reply.ts';
 import { RealWorld } from '../../../base/world.ts';
-import { isEngineConnection } from '../../../client/engine.ts';
+import { isEngineConnection } from '../../../client/engine/embedded-engine.ts';
 import type { Instance, Script } from '../../../client/instance.ts';
 import { type LockClient, toInstance } from '../../../client/lock/to-instance.ts';
 import { MismatchedReply } from '../../../client/mismatched-reply.ts';

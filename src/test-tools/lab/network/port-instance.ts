@@ -2,7 +2,7 @@
  * Implements the `Instance` interface over a simulated network link. tidelock's own locks use it when the lab runs with
  * `level: 'port'`, which simulates the network without sockets or real Redis clients.
  */
-import { engineInstance } from '../../../client/engine.ts';
+import { engineInstance } from '../../../client/engine/adapter.ts';
 import type { Instance, Script, Unsubscribe } from '../../../client/instance.ts';
 import { findTag, removeTag } from '../../../locks/redlock/core/reply-tag.ts';
 import { recordOwners, replaceValuesWithOwners } from '../history/lock-value.ts';
