@@ -17,8 +17,6 @@ import {
   type LockCallObserver,
 } from '../../../base/debug/exploration.ts';
 import { RealWorld, type World } from '../../../base/world.ts';
-import { type LockRequest, parseRequest } from '../../../locks/redlock/lock-request.ts';
-import { QuorumLocks } from '../../../locks/redlock/quorum-locks.ts';
 import type { Patches } from '../../intercept/base/patches.ts';
 import { oncePerProcess } from '../../intercept/base/realm.ts';
 import { type KeyLocation, type RedisServer, resourceName } from '../redis/server.ts';
@@ -68,26 +66,6 @@ export class LockSteps {
     patches.define(globalThis, LOCK_CALL_KEY, { value: observe });
     const isLost = (value: string) => this.#runtime.locks.losses.some(({ lock }) => lock.value === value);
     patches.define(globalThis, LOST_LOCK_KEY, { value: isLost });
-    this.#interceptAcquisitions(patches);
-  }
-
-  #interceptAcquisitions(patches: Patches): void {
-    const { locks } = this.#runtime;
-    patches.intercept<QuorumLocks>(QuorumLocks.prototype, 'acquire', (real, self, args) => {
-      if (!locks.areAtomic) return real.apply(self, args);
-      const [resources, options = {}] = args as Parameters<QuorumLocks['acquire']>;
-      return new Promise((resolve) =>
-        resolve(self.acquireValidated(parseRequest(self.context, resources, options))),
-      );
-    });
-    patches.intercept<QuorumLocks>(QuorumLocks.prototype, 'acquireValidated', (real, self, args) => {
-      if (!locks.areAtomic) return real.apply(self, args);
-      const request = args[0] as LockRequest;
-      return new Promise((resolve) => {
-        if (!request.asyncContext.exploredCall?.defer(self, request, resolve))
-          resolve(real.apply(self, args));
-      });
-    });
   }
 
   beginSchedule(): void {
