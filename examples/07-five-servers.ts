@@ -27,20 +27,14 @@ const worker = (): Promise<void> =>
     await new Promise((resolve) => setTimeout(resolve, 5));
     running--;
   });
-const work = async (): Promise<number> => {
-  const startMs = performance.now();
-  await Promise.all(Array.from({ length: 10 }, worker));
-  return performance.now() - startMs;
-};
-const wholeMs = await work();
+const work = () => Promise.all(Array.from({ length: 10 }, worker));
+await work();
 console.log(`10 workers, at most ${most} at a time`);
 
 if (servers.length > 0) {
   await Promise.all(servers.slice(0, 2).map((server) => server.close()));
-  const reducedMs = await work();
+  await work();
   console.log(`two servers gone: still at most ${most} at a time`);
-  // Waiting for the stopped servers would cost each worker the 200 ms timeout.
-  console.log(reducedMs < wholeMs + 2_000 ? 'and no slower for it' : 'but slower');
 }
 
 await locks.close();

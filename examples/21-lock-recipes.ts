@@ -3,16 +3,15 @@
  * token, each without doing the work twice.
  * Run: npm run example -- examples/21-lock-recipes.ts
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { Engine } from 'tidelock';
 import { Redlock } from 'tidelock/redlock';
 
-const PERIOD_MS = 2_000;
-const engine = new Engine();
+const PERIOD_MS = 3_600_000;
+const engine = new Engine({ clock: 'manual' }); // so that the example can skip an hour
 const done = { migrations: 0, reports: 0, refreshes: 0 };
 
-async function runPod(delayMs: number): Promise<void> {
+async function startPod() {
   const redis = new Redis(engine.ioredis());
   const locks = new Redlock([redis]);
 
@@ -37,17 +36,19 @@ async function runPod(delayMs: number): Promise<void> {
     (await redis.get('access-token')) ?? (refreshing ??= refresh().finally(() => (refreshing = undefined)));
   await Promise.all([accessToken(), accessToken()]);
 
-  // Stands in for node-cron or @Cron(). The pods' timers are apart, and the job is over before the next pod calls.
-  for (let tick = 0; tick < 2; tick++) {
-    await sleep(tick === 0 ? delayMs : PERIOD_MS);
-    await locks.runOnce('report', { periodMs: PERIOD_MS, maxHoldMs: 30_000 }, () => done.reports++);
-  }
-
-  await locks.close({ drainMs: 20_000 });
-  await redis.quit();
+  return {
+    onTick: () => locks.runOnce('report', { periodMs: PERIOD_MS, maxHoldMs: 30_000 }, () => done.reports++),
+    stop: () => locks.close({ drainMs: 20_000 }).then(() => redis.quit()),
+  };
 }
 
-await Promise.all([0, 100, 200].map(runPod));
+const pods = await Promise.all([startPod(), startPod(), startPod()]);
+// Stands in for node-cron or @Cron(). The pods' timers are apart, and the job is over before the next pod calls.
+for (let tick = 0; tick < 2; tick++) {
+  for (const pod of pods) await pod.onTick();
+  engine.clock.advance(PERIOD_MS);
+}
+await Promise.all(pods.map((pod) => pod.stop()));
 console.log(
   `3 pods: ${done.migrations} migration, ${done.refreshes} token refresh, ${done.reports} reports in 2 ticks`,
 );

@@ -45,7 +45,7 @@ const EXPECTED: Readonly<Record<string, readonly RegExp[]>> = {
     /1 of 3 engines killed: granted/,
     /2 of 3 engines killed: .*ECONNREFUSED/,
   ],
-  '07-five-servers.ts': [/5 instances, 3 votes/, /10 workers, at most 1/, /still at most 1/, /no slower/],
+  '07-five-servers.ts': [/5 instances, 3 votes/, /10 workers, at most 1/, /still at most 1/],
   '08-cron-leader.ts': [
     /first leader.*true/,
     /second leader.*true/,

@@ -138,13 +138,13 @@ describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
 
   it('lets the command read /dev/tty when stdin is a pipe, and Ctrl+C stops the calling shell script', async () => {
     const command = 'echo ready; read word </dev/tty; echo got $word.; exec sleep 50';
-    const running = startInTerminal(`echo | $LOCK tty -- sh -c '${command}'; echo next line`);
+    const running = startInTerminal(`echo | $LOCK tty --ttl 10m -- sh -c '${command}'; echo next line`);
     await running.waitForOutput(/ready/);
     running.process.stdin?.write('hello\n');
     await running.waitForOutput(/got hello\./);
     running.process.stdin?.write('\x03');
     expect((await running.waitForExit()).stdout).not.toContain('next line');
-    expect(isLocked('tty')).toBe(false);
+    await until('the lock to be released', () => !isLocked('tty'));
   });
 
   it("after Ctrl+Z, kills the command and its orphans when the lock expires, but not the user's shell", async () => {

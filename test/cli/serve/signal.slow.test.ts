@@ -17,8 +17,10 @@ afterAll(() => {
 });
 
 /** Starts a server that has an unsaved write. */
-async function start(...args: readonly string[]) {
-  const server = tidelock.start(['serve', '--port', '0', ...args]);
+const start = (...args: readonly string[]) => startWith({}, args);
+
+async function startWith(env: Record<string, string>, args: readonly string[]) {
+  const server = tidelock.start(['serve', '--port', '0', ...args], '', env);
   const [, port] = await server.waitForOutput(/Ready to accept connections on \S+:(\d+)\n/);
   const client = await RawConnection.connect(Number(port));
   expect(await client.call('SET', 'a', '1')).toBe('+OK\r\n');
@@ -73,18 +75,32 @@ describe('SIGTERM', () => {
   });
 });
 
-it.each(['SIGINT', 'SIGHUP'] as const)(
-  '%s saves the data and exits cleanly, even if it is sent twice',
-  async (signal) => {
+describe.each(['SIGINT', 'SIGHUP'] as const)('%s', (signal) => {
+  it('saves the data and exits cleanly', async () => {
     const dir = mkdtempSync(join(home, 'data-'));
     const { server, client } = await start('--dir', dir);
     client.close();
-    // npx forwards a Ctrl+C that the server also gets from the terminal.
-    for (let i = 0; i < 2; i++) server.process.kill(signal);
+    server.process.kill(signal);
     expect((await server.waitForExit()).code).toBe(0);
     expect(existsSync(join(dir, 'dump.rdb'))).toBe(true);
-  },
-);
+  });
+
+  // npx forwards a Ctrl+C that the server also gets from the terminal.
+  it('does the same if it is sent twice', async () => {
+    const dir = mkdtempSync(join(home, 'data-'));
+    // Node removes its signal handlers while it exits, so a timer keeps it running until the second signal.
+    const { server, client } = await startWith(
+      { NODE_OPTIONS: '--import=data:text/javascript,setInterval(()=>{},1e6)' },
+      ['--dir', dir],
+    );
+    client.close();
+    server.process.kill(signal);
+    await server.waitForOutput(/Received SIG/);
+    server.process.kill(signal);
+    expect((await server.waitForExit()).code).toBe(0);
+    expect(existsSync(join(dir, 'dump.rdb'))).toBe(true);
+  });
+});
 
 it('SIGINT waits for a lagging replica, and a second SIGINT exits immediately', async () => {
   const { server, client, port } = await start();

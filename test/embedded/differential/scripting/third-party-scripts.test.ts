@@ -9,6 +9,7 @@ import { EngineConnection } from '../../../support/commands/differential.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
 import { REFERENCE_COMPAT } from '../../../support/redis/reference-server.ts';
 import {
+  alignTtls,
   keyspaceOf,
   maskTimestamps,
   type SendCommand,
@@ -74,10 +75,13 @@ describe.skipIf(!oracleAvailable)(
       const ours: SendCommand = (...argv) => session.callAndAwaitReply(argv);
       await theirs('FLUSHALL');
       await theirs('SCRIPT', 'FLUSH');
+      const startMs = Date.now();
       for (const argv of requests) {
         const actual = maskTimestamps(await ours(...argv));
         const expected = maskTimestamps(await theirs(...argv));
-        expect(actual, `${argv.join(' ').slice(0, 2000)}`).toBe(expected);
+        expect(alignTtls(actual, expected, Date.now() - startMs), `${argv.join(' ').slice(0, 2000)}`).toBe(
+          expected,
+        );
       }
       expect(await keyspaceOf(ours)).toEqual(await keyspaceOf(theirs));
     }
