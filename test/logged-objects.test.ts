@@ -177,13 +177,14 @@ describe('logging prints no password and no data of other callers', () => {
     const connect = () => connectIoredis(require(library), engine);
     const locks = new Redlock([await connect()]);
     onTestFinished(() => locks.close());
-    const [lock, dropIn, fence] = await Promise.all([
+    const [lock, dropIn, fence, script] = await Promise.all([
       errorOf(() => locks.acquire('order', { waitMs: 0 })),
       errorOf(async () => new DropIn([await connect()], { retryCount: 0 }).acquire(['order'], TTL_MS)),
       errorOf(async () => redisFence(await connect()).enter({ token: 1, resources: ['order'] })),
+      errorOf(async () => defineScript({ name: 'one', keys: 0, source: 'return 1' })(await connect())),
     ]);
-    expect(String(fence)).toMatch(/WRONGPASS|NOAUTH/);
-    expect(findLeaks({ lock, dropIn, fence })).toEqual([]);
+    expect(String(script)).toMatch(/WRONGPASS|NOAUTH/);
+    expect(findLeaks({ lock, dropIn, fence, script })).toEqual([]);
   });
 
   it('for a transaction fence', async () => {

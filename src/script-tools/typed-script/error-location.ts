@@ -3,6 +3,7 @@
  * line. The line number changes too if the script was assembled from several files.
  */
 import { isError } from '../../base/error.ts';
+import { redactAuthArguments } from '../../base/input/credentials.ts';
 
 /** Maps a run of lines in an assembled script back to the file they came from. */
 export interface FilePart {
@@ -22,7 +23,7 @@ const SCRIPT_POSITION_PATTERN = /\buser_(?:script|function):(\d+)/g;
  */
 export function withSourcePositions(error: unknown, parts: readonly FilePart[]): unknown {
   if (!isError(error)) return error;
-  const { message, stack } = error;
+  const { message, stack } = redactAuthArguments(error);
   const placed = message.replace(SCRIPT_POSITION_PATTERN, (_, line) => formatPosition(Number(line), parts));
   if (placed === message) return error;
   try {
