@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { type ByteString, fromText, toText } from '../../base/bytes.ts';
-import { hashSlotOf, hashTagOf } from '../../base/cluster/hash-slot.ts';
+import { hashTagOf } from '../../base/cluster/hash-slot.ts';
 import { isFixedByHashTag, suggestFix } from '../../embedded/portable/explanation.ts';
 import {
   findWithWorstVerdict,
@@ -24,6 +24,7 @@ import type {
   Target,
   Verdict,
 } from '../../embedded/portable/target/target-types.ts';
+import { findKeyInOtherSlot } from '../../embedded/portable/triggered-rules.ts';
 import { createScriptLinter, type ScriptLinter } from '../../script-tools/lint/lint.ts';
 import { blankCommentsAndStrings } from '../../script-tools/lint/syntax/code-only.ts';
 import { findCommandColumns } from './command-location.ts';
@@ -177,7 +178,7 @@ function mainRuleOf(predictions: PredictionsByTarget): PortabilityRule | undefin
 }
 
 function checkScript(
-  { source, flags, uses, keyGroups }: RecordedScript,
+  { source, flags, uses }: RecordedScript,
   targets: readonly Target[],
 ): readonly CheckedLine[] {
   const code = blankCommentsAndStrings(source);
@@ -193,27 +194,12 @@ function checkScript(
         use.line === 0 ? !/\.\s*call\b/.test(code) : /\bpcall\b/.test(lines[use.line - 1] ?? '');
       const predictFor = (target: Target): Prediction =>
         isReached(target) ? predictResponse(target, { ...use, flags, sha, usesPcall }) : { verdict: 'ok' };
-      return checkedLineOf(withOffendingKey(use, keyGroups), predictFor, targets);
+      return checkedLineOf(use, predictFor, targets);
     }),
     ...findRedisMemberCalls(lines).map((use) =>
       checkedLineOf(use, (target) => checkRedisApiMember(target, use.command), targets),
     ),
   ];
-}
-
-export function findKeyInOtherSlot(keys: readonly ByteString[]): ByteString | undefined {
-  return keys.find((key) => hashSlotOf(key) !== hashSlotOf(keys[0]!));
-}
-
-/** A use only records a call's first keys, which may all be in one slot. The call's group contains the others. */
-function withOffendingKey(use: RecordedUse, groups: RecordedScript['keyGroups']): RecordedUse {
-  const { declared, touched } = use;
-  if (!touched.some(({ rule }) => rule === 'several-slots') || findKeyInOtherSlot(declared) !== undefined)
-    return use;
-  const offenders = groups
-    .filter((group) => declared.every((key) => group.includes(key)))
-    .flatMap((group) => findKeyInOtherSlot([...declared, ...group]) ?? []);
-  return { ...use, declared: [...declared, ...offenders.slice(0, 1)] };
 }
 
 function checkedLineOf(

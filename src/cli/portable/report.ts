@@ -2,10 +2,11 @@
 import { type ByteString, toText } from '../../base/bytes.ts';
 import { describeRuleProblem, PORTABILITY_RULES } from '../../embedded/portable/explanation.ts';
 import type { Prediction } from '../../embedded/portable/predict-response.ts';
+import { pickExampleKeys } from '../../embedded/portable/record/usage-recorder.ts';
 import type { Evidence, Target, Verdict } from '../../embedded/portable/target/target-types.ts';
 import { type Annotation, formatAnnotation } from '../lint/github.ts';
 import { formatSarif, type SarifDiagnostic } from '../lint/sarif.ts';
-import { type Finding, findKeyInOtherSlot, type ScriptResult } from './finding.ts';
+import type { Finding, ScriptResult } from './finding.ts';
 
 export interface UnrunScript {
   /**
@@ -116,9 +117,7 @@ const MAX_LISTED_KEYS = 3;
 
 /** Lists the first keys, and always one that is in another slot than the first. */
 function formatKeys(keys: readonly ByteString[]): string {
-  const offender = findKeyInOtherSlot(keys);
-  const first = keys.slice(0, MAX_LISTED_KEYS);
-  const listed = offender === undefined || first.includes(offender) ? first : first.with(-1, offender);
+  const listed = pickExampleKeys(keys, MAX_LISTED_KEYS);
   const more = keys.length > MAX_LISTED_KEYS ? ['and others'] : [];
   return [...listed.map((key) => toText(key) || '""'), ...more].join(', ');
 }

@@ -99,10 +99,15 @@ function ruleTriggeredByKey(call: ScriptCall, key: ByteString): PortabilityRule 
     : 'foreign-key';
 }
 
-export function areInSeveralSlots([first, ...others]: readonly ByteString[]): boolean {
-  if (first === undefined || others.length === 0) return false;
+export function areInSeveralSlots(keys: readonly ByteString[]): boolean {
+  return findKeyInOtherSlot(keys) !== undefined;
+}
+
+/** Finds a key whose hash slot differs from the first key's. */
+export function findKeyInOtherSlot([first, ...others]: readonly ByteString[]): ByteString | undefined {
+  if (first === undefined || others.length === 0) return undefined;
   const slot = hashSlotOf(first);
-  return others.some((key) => hashSlotOf(key) !== slot);
+  return others.find((key) => hashSlotOf(key) !== slot);
 }
 
 function argumentAfter(option: string, args: readonly ByteString[]): ByteString | undefined {

@@ -254,3 +254,12 @@ it.each([0, 2, 3, 9])('names the one key of ten that is in another slot, at inde
   expect(heading).toContain('offender');
   expect(heading).toContain('{queue}:1');
 });
+
+it('names the key in another slot after a script has used thousands of keys', () => {
+  const keys = Array.from({ length: 3000 }, (_, i) => `{queue}:${i}`);
+  const output = report('text', 'cluster', {
+    first: { source: 'return 1', keys },
+    second: { source: 'return 1', keys: [...keys.slice(0, 9), 'offender'] },
+  });
+  expect(output.split('\n')[0]).toContain('offender');
+});

@@ -10,6 +10,7 @@ import { OP, opOf } from '../../../vm/code/proto.ts';
 import type { Command } from '../../core/command/command.ts';
 import {
   areInSeveralSlots,
+  findKeyInOtherSlot,
   hasOnlyFirstArgKey,
   keysOf,
   rulesTriggeredByCall,
@@ -47,6 +48,13 @@ export interface RecordedScript {
 const MAX_EXAMPLE_KEYS = 8;
 /** The maximum number of keys to keep in a script's groups. Each new group rewrites the script's file. */
 export const MAX_GROUPED_KEYS = 2000;
+
+/** Returns the first `count` keys. If they share a slot that a later key doesn't, that key replaces the last one. */
+export function pickExampleKeys(keys: readonly ByteString[], count: number): readonly ByteString[] {
+  const offender = findKeyInOtherSlot(keys);
+  const first = keys.slice(0, count);
+  return offender === undefined || first.includes(offender) ? first : first.with(-1, offender);
+}
 
 /** The recorder's state for one script. */
 export interface ScriptUsageState {
@@ -175,7 +183,7 @@ export class UsageRecorder implements Probe {
     for (const { rule } of use.touched) kind += ` ${rule}`;
     if (script.uses.has(kind)) return;
     const name = use.command === undefined ? {} : { command: use.command.toUpperCase() };
-    script.uses.set(kind, { ...use, ...name, declared: declared.slice(0, MAX_EXAMPLE_KEYS) });
+    script.uses.set(kind, { ...use, ...name, declared: pickExampleKeys(declared, MAX_EXAMPLE_KEYS) });
     script.hasNewUses = true;
     this.#onNewUse();
   }
