@@ -61,6 +61,8 @@ export interface TimerOptions {
   readonly keepsAlive?: boolean;
   /** Marks a server's background work, which a test must not find among its own fake timers. @internal */
   readonly isHousekeeping?: boolean;
+  /** Called when housekeeping is held back, because a test has set a date that no command has seen. @internal */
+  readonly onWithheld?: () => void;
 }
 
 export const HOUSEKEEPING: TimerOptions = { isHousekeeping: true };

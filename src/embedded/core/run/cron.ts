@@ -1,5 +1,5 @@
 /** Cron: runs an engine's background tasks (serverCron in Redis), `hz` times per second while there is work to do. */
-import { HOUSEKEEPING, type Timer, type World } from '../../../base/world.ts';
+import { HOUSEKEEPING, type Timer, type TimerOptions, type World } from '../../../base/world.ts';
 import type { Stall } from '../client/stall.ts';
 import type { Config } from '../parameter/config.ts';
 
@@ -27,6 +27,15 @@ export class Cron {
   readonly #tasks: readonly CronTask[];
   #timer: Timer | undefined;
   #isClosed = false;
+  /** Whether a test's clock has held back a tick, which then runs before the next command. */
+  #isTickOverdue = false;
+  readonly #timerOptions: TimerOptions = {
+    ...HOUSEKEEPING,
+    onWithheld: () => {
+      this.#isTickOverdue = true;
+      this.isAsleep = true;
+    },
+  };
 
   constructor(host: CronHost, tasks: readonly CronTask[]) {
     this.#host = host;
@@ -35,6 +44,7 @@ export class Cron {
 
   /** Starts the cron, or ends its sleep so that it runs `hz` times per second again. */
   wake(): void {
+    if (this.#isTickOverdue && !this.#isClosed) this.#host.stall.run(() => this.#tick());
     this.isAsleep = false;
     this.#host.keyspace.refreshLruClock();
     this.#scheduleTick(this.#intervalMs());
@@ -47,6 +57,7 @@ export class Cron {
 
   #tick(): void {
     const { world, keyspace } = this.#host;
+    this.#isTickOverdue = false;
     keyspace.refreshLruClock();
     if (this.isPaused) {
       this.#scheduleTick(this.#intervalMs());
@@ -64,7 +75,8 @@ export class Cron {
   #scheduleTick(ms: number): void {
     this.#timer?.cancel();
     const { world, stall } = this.#host;
-    if (!this.#isClosed) this.#timer = world.setTimer(() => stall.run(() => this.#tick()), ms, HOUSEKEEPING);
+    if (!this.#isClosed)
+      this.#timer = world.setTimer(() => stall.run(() => this.#tick()), ms, this.#timerOptions);
   }
 
   #intervalMs(): number {

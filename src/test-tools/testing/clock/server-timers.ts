@@ -160,8 +160,9 @@ export class ServerTimers {
   #poll(timer: PendingTimer): void {
     this.watchFakeTimers();
     const leftMs = timer.realDueAtMs - realMonotonicMs();
-    const mustWait = this.#hasInstalledFake(timer) || (timer.isHousekeeping && this.#host.isDateUnobserved());
-    if (mustWait) this.#setReal(timer, POLL_INTERVAL_MS);
+    const isWithheld = timer.isHousekeeping && this.#host.isDateUnobserved();
+    if (isWithheld) timer.onWithheld?.();
+    if (isWithheld || this.#hasInstalledFake(timer)) this.#setReal(timer, POLL_INTERVAL_MS);
     else if (leftMs <= 0 || this.#isOverdueHousekeeping(timer)) this.#fire(timer);
     else this.#setReal(timer, leftMs);
   }

@@ -141,6 +141,16 @@ describe.each<[string, (atMs: number) => unknown]>([
     (atMs) => vi.spyOn(Date, 'now').mockReturnValue(new Date(atMs) as never),
   ],
 ])('a later date from %s', (_, setDate) => {
+  it('has deleted the expired keys when the first command arrives after a wait', async () => {
+    const { engine } = await start({ config: {} });
+    engine.call('SET', 'session', 'alice', 'PX', HOUR_MS);
+    // Timers of equal length fire in order, so the server's own timer comes first.
+    const polled = new Promise((resolve) => setTimeout(resolve, 100));
+    setDate(Date.now() + 2 * HOUR_MS);
+    await polled;
+    expect(engine.call('DBSIZE')).toBe(0);
+  });
+
   it('expires keys', async () => {
     const { redis, expired } = await start();
     await redis.set('session', 'alice', 'PX', HOUR_MS);
