@@ -3,7 +3,6 @@
 import { realpathSync } from 'node:fs';
 import { basename, normalize, relative } from 'node:path';
 import { tryOrUndefined } from '../../base/error.ts';
-import { describeSystemError } from '../../base/system-error.ts';
 import { readExpanded } from '../../embedded/scripting/include/expand.ts';
 import type { ExpandedScript } from '../../embedded/scripting/include/expanded-script.ts';
 import type { EmbeddedScript } from '../../script-tools/project/embedded/embedded-script.ts';
@@ -126,21 +125,17 @@ async function readLinkedScript(file: string, onFile: (path: string) => void): P
  * @throws Error with the file and line of a part that is only known at run time
  */
 function requireExactSource(script: EmbeddedScript): EmbeddedScript {
-  try {
-    return assertNoDynamicFragments(
-      (isJavaScriptFile(script.file) ? script : requireSingleLiteral(script)).evaluateExactly(),
-    );
-  } catch (error) {
-    throw new Error(
-      `${describeSystemError(error)}. Pass such values in ARGV, or move the script to a .lua file.`,
-    );
-  }
+  return assertNoDynamicFragments(
+    (isJavaScriptFile(script.file) ? script : requireSingleLiteral(script)).evaluateExactly(),
+  );
 }
 
 /** Outside JavaScript and TypeScript, a script's text is only known exactly if it is a single string literal. */
 function requireSingleLiteral(script: EmbeddedScript): EmbeddedScript {
   if (script.fragments.length === 1) return script;
-  throw new Error(`${locationOf(script)}: the exact text of this script is only known at run time`);
+  throw new Error(
+    `${locationOf(script)}: the exact text of this script is only known at run time. Pass such values in ARGV, or move the script to a .lua file.`,
+  );
 }
 
 const locationOf = ({ file, origins }: EmbeddedScript): string =>

@@ -282,7 +282,10 @@ export async function scriptsIn(file: string): Promise<readonly EmbeddedScript[]
 export function assertNoDynamicFragments(script: EmbeddedScript): EmbeddedScript {
   const [unknown] = script.dynamicFragments;
   if (unknown === undefined) return script;
-  throw new Error(describeDynamicFragment(unknown));
+  throw new Error(
+    `${describeDynamicFragment(unknown)}. Pass such values in ARGV, or move the script to a .lua file. ` +
+      'If they come from an object or array that never changes, declare it with "as const" or Object.freeze().',
+  );
 }
 
 function describeDynamicFragment({ file, offset, expression }: DynamicFragment): string {

@@ -10,7 +10,16 @@ import { findLastAtOrBefore } from '../source/text.ts';
 import type { Token } from '../source/token.ts';
 import { findEnclosingBracket, indexAfterClosingBracket } from '../source/token-range.ts';
 import { isBinding, shadowsDeclaration } from './binding.ts';
-import { type Change, findChangesAt, isProperty, isReference, narrowChanges, REPLACED } from './mutation.ts';
+import { mayRunBefore, runsOnLoad } from './execution-order.ts';
+import {
+  type Change,
+  findChangesAt,
+  isProperty,
+  isReference,
+  narrowChanges,
+  REPLACED,
+  readAccess,
+} from './mutation.ts';
 import { readKey } from './object-literal.ts';
 
 const offsetOf = ({ tokens, index }: TokenPosition): number => tokens[index]?.start ?? 0;
@@ -62,7 +71,7 @@ export function findVariableChanges(
     return !isOwn && (keyword === 'var' || (block.start <= at && at < block.end));
   });
   if (isShadowed(module, uses, declaration, offset)) return REPLACED;
-  const changes = uses.filter(isReference).flatMap((use) => findChangesAt(module, use));
+  const changes = findChangesForRead(module, uses, offset);
   if (keyword === 'const') return changes.filter((change) => !isWrite(change) || change.path.length > 0);
   // A `var` or a function can be declared twice, and a direct `eval` can assign any variable.
   const isRedeclared =
@@ -77,9 +86,27 @@ export function findVariableChanges(
 
 export function findImportChanges(module: SourceModule, name: string, offset: number): readonly Change[] {
   const uses = module.findWord(name);
-  return isShadowed(module, uses, undefined, offset)
-    ? REPLACED
-    : uses.filter(isReference).flatMap((use) => findChangesAt(module, use));
+  return isShadowed(module, uses, undefined, offset) ? REPLACED : findChangesForRead(module, uses, offset);
+}
+
+/** Code that receives an object after `object.a.b` was read at `offset` can only change what is inside `b`. */
+function findChangesForRead(
+  module: SourceModule,
+  uses: readonly TokenPosition[],
+  offset: number,
+): readonly Change[] {
+  const read = uses.find((use) => offsetOf(use) === offset);
+  const readPath = read === undefined ? [] : readAccess(module, read).path;
+  return uses.filter(isReference).flatMap((use) =>
+    findChangesAt(module, use).map(({ kind, path }) => {
+      const isTooLate =
+        kind === 'escape' &&
+        path.length < readPath.length &&
+        runsOnLoad(module, offset) &&
+        !mayRunBefore(module, offsetOf(use), offset);
+      return { kind, path: isTooLate ? [...path, ...readPath.slice(path.length)] : path };
+    }),
+  );
 }
 
 /** @param use the name in `owner.name`. The owner must be the class or enum that declares it, or `this` inside that class. */

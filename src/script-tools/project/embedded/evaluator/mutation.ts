@@ -37,9 +37,11 @@ export const REPLACED: readonly Change[] = [{ kind: 'write', path: [] }];
 
 const ASSIGNMENT_OPERATORS = /^(?:(?:[-+*/%&|^]|\*\*|<<|>>>?|&&|\|\||\?\?)?=|\+\+|--)$/;
 const READING_METHODS =
-  /^(?:join|map|flatMap|filter|slice|concat|includes|indexOf|forEach|some|every|find|at|reduce|toString|hasOwnProperty)$/;
+  /^(?:join|map|flatMap|filter|slice|concat|includes|indexOf|forEach|some|every|find(?:Last)?(?:Index)?|lastIndexOf|at|reduce|keys|values|entries|flat|toSorted|toReversed|toString|hasOwnProperty)$/;
 const READING_FUNCTIONS =
-  /^(?:Object\.(?:keys|hasOwn|freeze)|JSON\.stringify|Array\.isArray|console\.\w+|structuredClone|String|if|while)$/;
+  /^(?:Object\.(?:keys|hasOwn|getOwnPropertyNames)|hasOwnProperty\.call|.+\.defineCommand|URLSearchParams|JSON\.stringify|Array\.isArray|console\.\w+|structuredClone|String|if|while)$/;
+/** These clients copy the options that their constructors get. node-redis modifies them. */
+const READING_PACKAGES = /^(?:ioredis|iovalkey)$/;
 const COPYING_FUNCTIONS = /^(?:Object\.(?:values|entries|assign)|Array\.from|Set)$/;
 const WRITING_FUNCTIONS = /^(?:Object|Reflect)\.(?:assign|set|definePropert(?:y|ies)|deleteProperty)$/;
 /** An object that is passed through more variables and parameters than this has escaped. */
@@ -100,17 +102,100 @@ export function findChangesAt(
   }
   if (
     /^(?:typeof|in|!|[!=]==?)$/.test(before) ||
-    READING_FUNCTIONS.test(call?.callee ?? '') ||
+    /^(?:[!=]==?|\?|&&|instanceof)$/.test(textOf(tokens[end]) ?? '') ||
+    call?.callee === 'Object.freeze' ||
+    isPassedToReader(module, access) ||
     isImportOrExport(access)
   )
     return [];
   const isDestructured =
     before === '=' && /^[}\]]$/.test(textOf(tokens[start - 2]) ?? '') && isPatternEnd(tokens, start - 2);
-  if (isDestructured || /^(?:\.\.\.|of)$/.test(before) || COPYING_FUNCTIONS.test(call?.callee ?? ''))
+  if (isDestructured)
+    return listPatternKeys(tokens, start - 2).map((key) => ({ kind: 'escape', path: [...path, key] }));
+  if (/^(?:\.\.\.|of)$/.test(before) || COPYING_FUNCTIONS.test(call?.callee ?? ''))
     return [{ kind: 'escape', path: [...path, undefined] }];
-  const isDeclared = before === '=' && /^(?:const|let|var)$/.test(textOf(tokens[start - 3]) ?? '');
-  const alias = isDeclared ? textOf(tokens[start - 2]) : call && findParameter(module, call);
+  const container = findContainer(module, access);
+  if (container !== undefined)
+    return narrowChanges(followAlias(module, container.name, [], aliases), container.key).map((change) => ({
+      ...change,
+      path: [...path, ...change.path],
+    }));
+  const alias = findDeclaredName(tokens, start) ?? (call && findParameter(module, call));
   return alias === undefined ? [{ kind: 'escape', path }] : followAlias(module, alias, path, aliases);
+}
+
+/** Returns the variable whose initialiser starts at this index, as in `const name = …` or `const name: Type = …`. */
+function findDeclaredName(tokens: readonly Token[], start: number): string | undefined {
+  const name = textOf(tokens[start - 3]) === ':' ? start - 4 : start - 2;
+  const isDeclared =
+    textOf(tokens[start - 1]) === '=' && /^(?:const|let|var)$/.test(textOf(tokens[name - 1]) ?? '');
+  return isDeclared ? textOf(tokens[name]) : undefined;
+}
+
+/** Recognises `const name = { key: expression }`. */
+function findContainer(
+  module: SourceModule,
+  { tokens, start, end }: Access,
+): { readonly name: string; readonly key: string } | undefined {
+  const key = textOf(tokens[start - 1]) === ':' ? start - 2 : start;
+  if (!/^[{,]$/.test(textOf(tokens[key - 1]) ?? '') || !/^[,}]$/.test(textOf(tokens[end]) ?? ''))
+    return undefined;
+  const open = findEnclosingBracket(tokens, start);
+  const name = textOf(tokens[open]) === '{' ? findDeclaredName(tokens, open) : undefined;
+  // The container's own methods can reach the value through `this`.
+  if (
+    name === undefined ||
+    tokens.slice(open, indexAfterClosingBracket(tokens, open)).some((token) => textOf(token) === 'this')
+  )
+    return undefined;
+  return { name, key: readKey(tokens[key]!, module) };
+}
+
+/** Returns the package from which a name is imported or required. */
+function findPackage(module: SourceModule, name: string): string | undefined {
+  const { imports, byName } = module.declarations;
+  const [only, another] = byName.get(name) ?? [];
+  if (only === undefined) return imports.get(name)?.from;
+  const { tokens, index } = only.value;
+  return another === undefined && textOf(tokens[index]) === 'require'
+    ? readLiteralKey(module, tokens[index + 2])
+    : undefined;
+}
+
+/** Whether a word is the `this` of a constructor, which is a new object. */
+function isNewInstance({ tokens, index }: TokenPosition): boolean {
+  if (textOf(tokens[index]) !== 'this') return false;
+  const close = findEnclosingBracket(tokens, index) - 1;
+  return (
+    textOf(tokens[close]) === ')' && textOf(tokens[findEnclosingBracket(tokens, close) - 1]) === 'constructor'
+  );
+}
+
+/** Whether an expression is passed to a function that only reads it, directly or inside an object or array literal. */
+function isPassedToReader(module: SourceModule, access: Access): boolean {
+  const { tokens, start, end } = access;
+  const callee = findCall(access)?.callee;
+  if (callee !== undefined)
+    return READING_FUNCTIONS.test(callee) || READING_PACKAGES.test(findPackage(module, callee) ?? '');
+  if (
+    !/^(?:[[{,:]|\.\.\.)$/.test(textOf(tokens[start - 1]) ?? '') ||
+    !/^[,\]}]$/.test(textOf(tokens[end]) ?? '')
+  )
+    return false;
+  const open = findEnclosingBracket(tokens, start);
+  const after = indexAfterClosingBracket(tokens, open);
+  return (
+    /^[,)\]}]$/.test(textOf(tokens[after]) ?? '') &&
+    isPassedToReader(module, { ...access, start: open, end: after })
+  );
+}
+
+/** Lists the properties that a destructuring pattern reads. `undefined` stands for any property. */
+function listPatternKeys(tokens: readonly Token[], close: number): readonly (string | undefined)[] {
+  const open = findEnclosingBracket(tokens, close);
+  // After a colon, the braces are a type annotation.
+  if (textOf(tokens[open]) !== '{' || textOf(tokens[open - 1]) === ':') return [undefined];
+  return parametersIn(tokens, open, close + 1).map((key) => key.match(/^[\w$]+$/)?.[0]);
 }
 
 function followAlias(
@@ -123,13 +208,13 @@ function followAlias(
   aliases.add(name);
   return module
     .findWord(name)
-    .filter(isReference)
+    .filter((use) => isReference(use) && !isNewInstance(use))
     .flatMap((use) => findChangesAt(module, use, aliases))
     .filter((change) => change.kind !== 'write' || change.path.length > 0)
     .map((change) => ({ ...change, path: [...path, ...change.path] }));
 }
 
-function readAccess(module: SourceModule, { tokens, index }: TokenPosition): Access {
+export function readAccess(module: SourceModule, { tokens, index }: TokenPosition): Access {
   const path: (string | undefined)[] = [];
   let start = index;
   let end = index + 1;
@@ -200,15 +285,30 @@ function findCall({ tokens, start }: Access): Call | undefined {
 
 /** Returns the name that one of the file's own functions gives an argument. */
 function findParameter(module: SourceModule, { callee, argumentIndex }: Call): string | undefined {
-  const [only, another] = module.declarations.byName.get(callee) ?? [];
-  if (only === undefined || another !== undefined || module.findWord('arguments').length > 0)
-    return undefined;
-  const { tokens, index } = only.value;
-  const open = textOf(tokens[index]) === 'function' ? index + 2 : index;
+  const position = findFunctionParameters(module, callee) ?? findConstructorParameters(module, callee);
+  if (position === undefined || module.findWord('arguments').length > 0) return undefined;
+  const { tokens, index: open } = position;
+  if (textOf(tokens[open + 1]) === '=>') return textOf(tokens[open]);
   if (textOf(tokens[open]) !== '(' || !isBinding(tokens, open + 1)) return undefined;
-  return parametersIn(tokens, open, indexAfterClosingBracket(tokens, open))[argumentIndex]?.match(
-    /^[\w$]+$/,
-  )?.[0];
+  const name = parametersIn(tokens, open, indexAfterClosingBracket(tokens, open))[argumentIndex];
+  // A modifier makes TypeScript store the argument in a field.
+  return name?.match(/^(?!(?:private|protected|public|readonly|override)$)[\w$]+$/)?.[0];
+}
+
+function findFunctionParameters(module: SourceModule, name: string): TokenPosition | undefined {
+  const [only, another] = module.declarations.byName.get(name) ?? [];
+  if (only === undefined || another !== undefined) return undefined;
+  const { tokens, index } = only.value;
+  const start = textOf(tokens[index]) === 'async' ? index + 1 : index;
+  return { tokens, index: textOf(tokens[start]) === 'function' ? start + 2 : start };
+}
+
+function findConstructorParameters(module: SourceModule, className: string): TokenPosition | undefined {
+  const [only, another] = module.findWord('constructor').filter(({ tokens, index }) => {
+    const body = findEnclosingBracket(tokens, index);
+    return textOf(tokens[body - 2]) === 'class' && textOf(tokens[body - 1]) === className;
+  });
+  return only === undefined || another !== undefined ? undefined : { ...only, index: only.index + 1 };
 }
 
 /** An importer's changes are checked when a script reads the value through that importer. */

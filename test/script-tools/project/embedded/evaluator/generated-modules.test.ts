@@ -154,6 +154,60 @@ it.each([
   });
 });
 
+describe('an object that other code receives', () => {
+  const OBJECTS = 'const O = { P: 1, inner: { P: 2 } }, L = [3, 4]';
+  const SCRIPT = scriptWith("O.P + ':' + O.inner.P + L.join(',')");
+  const evaluateWith = (code: string, expression?: string) =>
+    evaluate(`${OBJECTS}; ${code.replace('§', SCRIPT)}`, expression);
+
+  it.each([
+    'const S = §; external(O); external(L)',
+    'const S = §; start(); function start() { external({ options: O }); }',
+    'function start(options = O) { external(options); start; } const S = §; start()',
+    'class A { constructor() { external(O); } } const S = §; new A()',
+    'class A { constructor(options) { this.limit = options.P; } } new A(O); const S = §',
+    'const read = async (it) => it.P; read(O); const S = §',
+    'const read = it => it.P; read(O); const S = §',
+    'JSON.stringify({ all: [O, L], ...O }); const S = §',
+    'const { P } = O; const S = §',
+    'const all = { limits: O, L }; exports.all = all; String(all.limits.P); const S = §',
+    'O.valueOf(); class A { constructor() { this.P = 7; } } const S = §',
+    "const require = () => Object; const Redis = require('ioredis'); new Redis(O); const S = §",
+    'const isSet = O ? O === L : O && 1; L.entries(); L.toSorted(); const S = §',
+    "exports.redis?.defineCommand('a', O); const S = §",
+  ])('stays exact in %s', (code) => {
+    const { real, shipped } = evaluateWith(code);
+    expect(shipped).toEqual([real]);
+  });
+
+  it.each([
+    ['start(); const S = §; function start() { next(); } function next() { external(O); }', 'S'],
+    ['start().next(); const S = §; function* start() { external(O); }', 'S'],
+    ['function unused() {} external(O); const S = §', 'S'],
+    ['const start = function other() { external(O); }; start(); const S = §', 'S'],
+    ['class A { static { external(O); } } const S = §', 'S'],
+    ['class A { constructor(options) { external(options); } } new A(O); const S = §', 'S'],
+    ['const S = () => §; external(O)', 'S()'],
+    ['class A { S = §; } external(O)', 'new A().S'],
+    ['const A = { get() { const S = §; return S; } }; external(O)', 'A.get()'],
+    ['for (const i of [1, 2]) { var S = §; external(O); }', 'S'],
+    ['const all = { limits: O }; external(all.limits); const S = §', 'S'],
+    ['external(Object.freeze({ O })); const S = §', 'S'],
+    ['const { P, ...rest } = O; external(rest); const S = §', 'S'],
+    [`const inner = O.inner; external(O); const S = ${scriptWith('inner.P')}`, 'S'],
+  ])('is not shipped in %s', (code, expression) => {
+    expect(evaluateWith(code, expression)).toMatchObject({ real: expect.stringContaining('7'), shipped: [] });
+  });
+
+  it('is shipped if that code is ioredis, and otherwise refused with the fix', async () => {
+    const use = (from: string) =>
+      `import Redis from '${from}'; ${OBJECTS}; new Redis(O); const S = ${SCRIPT};`;
+    enterProject({ 'a.mjs': use('ioredis'), 'b.mjs': use('other') });
+    expect((await readEmbeddedScript({ file: 'a.mjs', name: 'S' }, false)).text).toContain('1:23,4');
+    await expect(readEmbeddedScript({ file: 'b.mjs', name: 'S' }, false)).rejects.toThrow('Object.freeze');
+  });
+});
+
 it('never computes another value than Node for a random expression', () => {
   const { expression } = fc.letrec<{ expression: string }>((tie) => ({
     expression: fc.oneof(
