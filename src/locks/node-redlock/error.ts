@@ -60,8 +60,15 @@ export class ExecutionError extends Error {
     super(message, options);
     this.name = 'ExecutionError';
     this.attempts = attempts;
-    // Logs would grow with `retryCount`, and Node prints an uncaught error without the placeholders of `hideClients`.
-    Object.defineProperty(this, 'attempts', { enumerable: false });
+    // Node prints an uncaught error without the placeholders of `hideClients`, but doesn't call getters. The property
+    // stays enumerable and writable, as in redlock 5.
+    let current = attempts;
+    Object.defineProperty(this, 'attempts', {
+      get: () => current,
+      set: (value: typeof attempts) => {
+        current = value;
+      },
+    });
   }
 }
 
