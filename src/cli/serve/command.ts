@@ -90,8 +90,12 @@ export function addServeCommand(program: Command): void {
 function parseOnlyOwnOptions(command: Command): void {
   const parseOptions = command.parseOptions.bind(command);
   command.parseOptions = (args) => {
-    const { own, others } = splitOwnOptions(args, command.options);
+    const { own, others, ambiguousSetting } = splitOwnOptions(args, command.options);
     parseOptions(own);
+    if (ambiguousSetting !== undefined && !command.getOptionValue('requirepass'))
+      command.error(
+        `error: an argument that starts with -a could be a password or a value of --${ambiguousSetting}. Write --requirepass PASSWORD, or quote the setting with its values: "--${ambiguousSetting} VALUE"`,
+      );
     return { operands: [], unknown: others };
   };
 }

@@ -22,14 +22,22 @@ const DASHED_VALUE_COUNTS: Readonly<Record<string, number>> = {
   save: 0,
 };
 
-export function splitOwnOptions(
-  args: readonly string[],
-  options: readonly Option[],
-): { readonly own: string[]; readonly others: string[] } {
+/** Directives whose values name commands, such as the rule `-acl`. */
+const COMMAND_DIRECTIVES: ReadonlySet<string> = new Set(['user', 'rename-command']);
+
+interface SplitArguments {
+  readonly own: string[];
+  readonly others: string[];
+  /** A setting with a value such as `-asecret`, which may have been meant as the password. */
+  readonly ambiguousSetting?: string | undefined;
+}
+
+export function splitOwnOptions(args: readonly string[], options: readonly Option[]): SplitArguments {
   const own: string[] = [];
   const others: string[] = [];
   const directives: string[] = [];
   let valuesLeft = 0;
+  let ambiguousSetting: string | undefined;
   for (let at = 0; at < args.length; at++) {
     const argument = args[at]!;
     if (argument === '--' && directives.length === 0)
@@ -42,6 +50,8 @@ export function splitOwnOptions(
       if (directive !== undefined) directives.push(directive.name);
       valuesLeft = directive?.valuesLeft ?? valuesLeft - 1;
       others.push(argument);
+      const name = directives.at(-1) ?? '';
+      if (found?.option.name() === 'requirepass' && !COMMAND_DIRECTIVES.has(name)) ambiguousSetting = name;
       continue;
     }
     const next = found.option.required && found.value === undefined ? args.slice(++at, at + 1) : [];
@@ -52,12 +62,12 @@ export function splitOwnOptions(
     if (setting !== undefined && directives.includes('include') && !directives.includes(setting))
       others.push(`--${setting}=${found.value ?? next[0]}`);
   }
-  return { own, others };
+  return { own, others, ambiguousSetting };
 }
 
-/** `-p7000` ends a list of any length, because it is neither an ACL rule nor an address. */
+/** `-p7000`, `-h0.0.0.0` and `-s/run/redis.sock` end a list of any length, because they are neither ACL rules nor addresses. */
 function isValue(argument: string, valuesLeft: number): boolean {
-  return Number.isFinite(valuesLeft) ? valuesLeft > 0 : !/^-p\d+$/.test(argument);
+  return Number.isFinite(valuesLeft) ? valuesLeft > 0 : !/^-(p\d+$|h\d+(\.\d+){3}$|s[^|]*\/)/.test(argument);
 }
 
 function findOption(

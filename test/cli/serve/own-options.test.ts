@@ -8,6 +8,10 @@ it.each([
   ['--masterauth -p123', {}, '--masterauth -p123'],
   ['--rename-command config -admin -p1', { port: 1 }, '--rename-command config -admin'],
   ['--bind 127.0.0.1 -host -p7000', { port: 7000 }, '--bind 127.0.0.1 -host'],
+  ['--user app on -h0.0.0.0', { host: '0.0.0.0' }, '--user app on'],
+  ['--bind ::1 -s/run/redis.sock', { unixsocket: '/run/redis.sock' }, '--bind ::1'],
+  ['--bind ::1 -a secret', { requirepass: 'secret' }, '--bind ::1'],
+  ['--masterauth -abc -a -abc', { requirepass: '-abc' }, '--masterauth -abc'],
   ['--dir data -asecret', { requirepass: 'secret' }, '--dir data'],
   ['--dir=data -asecret', { requirepass: 'secret' }, '--dir=data'],
   ['-p7000 redis.conf --quiet', { port: 7000, quiet: true }, 'redis.conf'],
@@ -17,4 +21,16 @@ it.each([
   const serve = createProgram('serve').commands[0]!;
   expect(serve.parseOptions(line.split(' ')).unknown.join(' ')).toBe(others);
   expect(serve.opts()).toEqual(options);
+});
+
+it.each([
+  ['bind', '--bind 0.0.0.0 -asecret'],
+  ['logfile', '--logfile -asecret'],
+  ['masterauth', '--masterauth -asecret --dir data'],
+])('refuses a value of --%s that may be the only password, without printing it', (name, line) => {
+  const serve = createProgram('serve').commands[0]!;
+  let output = '';
+  serve.exitOverride().configureOutput({ writeErr: (text) => (output += text) });
+  expect(() => serve.parseOptions(line.split(' '))).toThrow(`a password or a value of --${name}`);
+  expect(output).not.toContain('secret');
 });
