@@ -74,8 +74,10 @@ async function runSentinel(given: SentinelOptions): Promise<void> {
   const config = toExposureConfig({ protectedMode, enableDebugCommand });
   const { host, name } = options;
   const password = requirepass === undefined ? {} : { password: requirepass };
-  const places = { port: serverPort, sentinelPort: port };
-  const group = await ReplicaSet.start({ ...options, ...places, ...password, config }).catch(
+  // The sentinels accept other machines only if the servers do.
+  const sentinelProtectedMode = !requirepass && protectedMode !== 'no';
+  const network = { port: serverPort, sentinelPort: port, sentinelProtectedMode };
+  const group = await ReplicaSet.start({ ...options, ...network, ...password, config }).catch(
     (error: unknown) => {
       const isOfSystem = error instanceof Error && 'syscall' in error;
       throw isOfSystem
@@ -88,7 +90,7 @@ async function runSentinel(given: SentinelOptions): Promise<void> {
   const isDebugChosen = enableDebugCommand !== undefined;
   for (const warning of exposureWarnings(group.master.engine.core, [host], { isDebugChosen }))
     console.log(warning);
-  if (!isLoopback(host))
+  if (!sentinelProtectedMode && !isLoopback(host))
     console.log(
       `Warning: the sentinels have no password, so anyone who can reach ${host} can reconfigure them or cause a failover`,
     );

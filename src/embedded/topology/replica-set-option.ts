@@ -1,7 +1,7 @@
 /** The options of a `ReplicaSet`, and their validation. */
 
 import { mayContainPassword } from '../../base/input/credentials.ts';
-import { checkInteger } from '../../base/input/option-value.ts';
+import { checkBoolean, checkInteger } from '../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import type { MonitorSettings } from '../sentinel/monitor/monitor.ts';
 import {
@@ -41,6 +41,12 @@ export interface ReplicaSetOptions extends GroupOptions {
    */
   readonly sentinelPort?: number;
   /**
+   * Whether the sentinels refuse clients on other machines. Sentinels have no password, so with `false`, anyone who can
+   * reach `host` can cause a failover.
+   * @defaultValue `true`
+   */
+  readonly sentinelProtectedMode?: boolean;
+  /**
    * How long a server may be unreachable before the sentinels consider it down, in milliseconds. Redis Sentinel's own
    * default is 30,000.
    * @defaultValue `100`
@@ -60,6 +66,7 @@ const OPTION_NAMES = optionNames<ReplicaSetOptions>({
   sentinels: true,
   quorum: true,
   sentinelPort: true,
+  sentinelProtectedMode: true,
   downAfterMs: true,
   failoverTimeoutMs: true,
   ...GROUP_OPTION_NAMES,
@@ -76,6 +83,7 @@ export interface ResolvedReplicaSetOptions extends ResolvedGroupOptions {
   readonly replicas: number;
   readonly sentinels: number;
   readonly sentinelPort: number;
+  readonly sentinelProtectedMode: boolean;
   readonly settings: MonitorSettings;
 }
 
@@ -97,6 +105,7 @@ export function readReplicaSetOptions(options: ReplicaSetOptions): ResolvedRepli
   checkInteger('sentinelPort', sentinelPort, 0, MAX_PORT);
   checkInteger('downAfterMs', downAfterMs, 1, Number.MAX_SAFE_INTEGER);
   checkInteger('failoverTimeoutMs', failoverTimeoutMs, 1, Number.MAX_SAFE_INTEGER);
+  const sentinelProtectedMode = checkBoolean('sentinelProtectedMode', options.sentinelProtectedMode ?? true);
   const settings = { name, quorum, downAfterMs, failoverTimeoutMs };
-  return { ...readGroupOptions(options), replicas, sentinels, sentinelPort, settings };
+  return { ...readGroupOptions(options), replicas, sentinels, sentinelPort, sentinelProtectedMode, settings };
 }

@@ -138,6 +138,7 @@ export class ReplicaSet {
           parts,
           config: { master, epoch: 0 },
           serverHost,
+          isProtected: resolved.sentinelProtectedMode,
         });
         sentinels.push(sentinel);
         await sentinel.restart();

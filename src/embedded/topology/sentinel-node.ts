@@ -32,6 +32,7 @@ export class SentinelNode {
   #core: Core;
   #server: PortListener | undefined;
   readonly #serverHost: ServerHost;
+  readonly #isProtected: boolean;
 
   /** @internal */
   constructor(
@@ -41,17 +42,20 @@ export class SentinelNode {
       parts,
       config,
       serverHost,
+      isProtected,
     }: {
       readonly world: World;
       readonly parts: SharedMonitorState;
       readonly config: MasterConfig;
       readonly serverHost: ServerHost;
+      readonly isProtected: boolean;
     },
   ) {
     this.host = host;
     this.#port = port;
     this.#world = world;
     this.#serverHost = serverHost;
+    this.#isProtected = isProtected;
     this.monitor = new Monitor(world.randomName(SENTINEL_ID_BYTES), this, {
       world,
       parts,
@@ -93,8 +97,7 @@ export class SentinelNode {
   #newCore(): Core {
     const core = new Core(this.#world, this.#commands, new Config());
     core.isSentinel = true;
-    // Redis Sentinel turns it off too, because clients on other machines have to ask it for the master.
-    core.config['protected-mode'] = false;
+    core.config['protected-mode'] = this.#isProtected;
     core.pubsub.deliverMessage = deliverEvent;
     return core;
   }

@@ -55,6 +55,9 @@ const TLS = [
 ];
 const BASE = ['dir data', 'bind 0.0.0.0', ...TLS];
 
+const VERSION_GAP = 'tls-protocols "TLSv1.1 TLSv1.3"';
+const CIPHERS = 'tls-ciphers ECDHE-ECDSA-AES256-GCM-SHA384';
+
 const RUNTIME_DIRECTIVES = [
   'requirepass secret',
   'requirepass ""',
@@ -70,7 +73,8 @@ const RUNTIME_DIRECTIVES = [
   'tls-auth-clients optional',
   'tls-ca-cert-file other.pem',
   'tls-protocols TLSv1.3',
-  'tls-ciphers ECDHE-ECDSA-AES256-GCM-SHA384',
+  VERSION_GAP,
+  CIPHERS,
 ];
 const DIRECTIVES = [
   ...RUNTIME_DIRECTIVES,
@@ -205,7 +209,12 @@ async function observe(program: readonly string[], source: Source, lines: readon
 
 async function compare(source: Source, lines: readonly string[]): Promise<void> {
   enterProject(FILES);
-  const redis = await observe(['redis-server'], source, lines);
+  // If no cipher suits the versions below a gap, redis-server fails every handshake. tidelock still serves the version
+  // above the gap, as SECURITY.md says, and must allow nothing else.
+  const forRedis = lines.map((line) =>
+    line === VERSION_GAP && lines.includes(CIPHERS) ? 'tls-protocols TLSv1.3' : line,
+  );
+  const redis = await observe(['redis-server'], source, forRedis);
   const ours = await observe([...tidelock, 'serve'], source, lines);
   if (lines.length === 1) expect(redis.exit).toBe('code 0, saved: true');
   const isDebugOnByDefault = !lines.some((line) => line.startsWith('enable-debug-command'));
@@ -230,8 +239,7 @@ const CASES: readonly (readonly [Source, readonly string[]])[] = [
   ...DIRECTIVES.map((line) => fromEachSource([line])).flatMap((cases, index) =>
     quickOrFull([cases[index % cases.length]!], cases),
   ),
-  // This one isn't paired: with a gap in the versions and tls-ciphers, redis-server fails even the handshakes that they allow.
-  ['a file', ['tls-protocols "TLSv1.1 TLSv1.3"']],
+  ['a file', [VERSION_GAP, CIPHERS]],
   ['a file', ['requirepass secret', 'aclfile app.acl']],
   ['the command line', ['requirepass secret', 'port 0']],
   ['the command line', ['include d/*/*.conf', 'requirepass secret']],
@@ -340,6 +348,25 @@ describe.skipIf(findOnPath('redis-server') === undefined || !canCreateNamespace(
         expect(await subscriber.read()).toContain(`mymaster ${HOSTS.remote} ${PORT} ${HOSTS.remote} `);
       },
     );
+
+    it('keeps the sentinels closed while their servers refuse remote clients', async () => {
+      await start([...tidelock, 'sentinel', '--host', '0.0.0.0']).waitForOutput(/Protected mode.*Ready/s);
+      expect(await (await open(namespace.pathTo('remote', SENTINEL_PORT))).read()).toMatch(/^-DENIED/);
+    });
+
+    it.each([
+      [{ password: 'secret' }, 'refuses'],
+      [{ config: { 'protected-mode': 'no' } }, 'refuses'],
+      [{ sentinelProtectedMode: false }, 'serves'],
+    ])('as a sentinel of a ReplicaSet with %j, %s remote clients', async (given, outcome) => {
+      const options = JSON.stringify({ ...given, host: '0.0.0.0', sentinelPort: SENTINEL_PORT });
+      const program = `require(process.argv[1]).ReplicaSet.start(${options}).then(() => console.log('Ready'))`;
+      const entry = resolve((await buildCommandLine()).path, '../index.cjs');
+      await start([process.execPath, '-e', program, entry]).waitForOutput(/Ready/);
+      const sentinel = await open(namespace.pathTo('remote', SENTINEL_PORT));
+      if (outcome === 'serves') expect(await sentinel.call('PING')).toBe('+PONG\r\n');
+      else expect(await sentinel.read()).toMatch(/^-DENIED/);
+    });
 
     it.each([`cluster --port ${PORT}`, 'sentinel'])(
       'applies the access options of tidelock %s',
