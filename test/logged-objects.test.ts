@@ -8,11 +8,14 @@ import { Redis } from 'ioredis';
 import { pino } from 'pino';
 import { createClient } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Cluster, Engine, ReplicaSet } from '../src/index.ts';
+import { AofFileError, Cluster, DirectoryInUse, Engine, RdbFileError, ReplicaSet } from '../src/index.ts';
+import { GuaranteeViolation, HistoryError, readHistory, readToken, TokenError } from '../src/lab.ts';
 import DropIn from '../src/node-redlock.ts';
+import { explore, RaceFound } from '../src/race.ts';
 import {
   type LockClient,
   MemoryFence,
+  OutcomeUnknown,
   Redlock,
   redisFence,
   SqlFence,
@@ -20,6 +23,9 @@ import {
 } from '../src/redlock.ts';
 import { defineScript } from '../src/scripts.ts';
 import { TABLES } from './locks/redlock/fence/transaction/pauses.ts';
+import { installLock, MISTAKEN_LOCKS } from './support/lab/hand-written.ts';
+import { runSuite } from './support/lab/suite-outcome.ts';
+import { enterProject } from './support/temporary-project.ts';
 
 const require = createRequire(import.meta.url);
 const password = 'made-up-password';
@@ -135,6 +141,7 @@ describe('logging prints no password and no data of other callers', () => {
       sqlFence: new SqlFence(async () => 1),
       memoryFence: new MemoryFence(),
       staleToken: await errorOf(() => fence.enter({ token: 1, resources: ['order'] })),
+      outcomeUnknown: new OutcomeUnknown({ resource: 'order', token: 1, highest: lock.token }),
       contention: await errorOf(() => locks.acquire('order', { waitMs: 0 })),
       lost: await errorOf(() => released.extend()),
       scriptError: await errorOf(() => script(client as Redis)),
@@ -202,6 +209,59 @@ describe('logging prints no password and no data of other callers', () => {
     await locks.using('order', (lock) => fence.enter(lock));
     const staleToken = await errorOf(() => entry.transaction(() => {}));
     expect(findLeaks({ fence, entry, staleToken })).toEqual([]);
+  });
+
+  it('for errors of data files', async () => {
+    enterProject({
+      'rdb/dump.rdb': `REDIS0010\0\x3f${OTHER_CALLER}`,
+      'aof/appendonlydir/appendonly.aof.manifest': 'file 1.aof seq 1 type i\n',
+      'aof/appendonlydir/1.aof': `*2\r\n$4\r\nNOPE\r\n$${OTHER_CALLER.length}\r\n${OTHER_CALLER}\r\n`,
+    });
+    await using _owner = await Engine.open({ dir: 'used', password });
+    const errors = {
+      rdb: await errorOf(() => Engine.open({ dir: 'rdb', password })),
+      aof: await errorOf(() => Engine.open({ dir: 'aof', password })),
+      used: await errorOf(() => Engine.open({ dir: 'used', password })),
+    };
+    expect(errors).toEqual({
+      rdb: expect.any(RdbFileError),
+      aof: expect.any(AofFileError),
+      used: expect.any(DirectoryInUse),
+    });
+    expect(findLeaks(errors)).toEqual([]);
+  });
+
+  it('for a race between clients that authenticate', async () => {
+    const increment = async (redis: Redis) => {
+      await redis.auth('default', password);
+      await redis.set('count', Number(await redis.get('count')) + 1);
+    };
+    const race = await errorOf(() => explore({ clients: [increment, increment] }));
+    expect(race).toBeInstanceOf(RaceFound);
+    expect(findLeaks({ race })).toEqual([]);
+  });
+
+  it('for errors of the lab', async () => {
+    using lock = installLock(MISTAKEN_LOCKS[0]!);
+    const errors = {
+      violation: (
+        await runSuite(lock.adapter, {
+          directory: lock.directory,
+          seeds: 1,
+          shrinkRuns: 50,
+          shrinkSeconds: Number.POSITIVE_INFINITY,
+          longOutages: false,
+        })
+      ).errors.exclusion,
+      history: await errorOf(() => readHistory(password)),
+      token: await errorOf(() => readToken(password)),
+    };
+    expect(errors).toEqual({
+      violation: expect.any(GuaranteeViolation),
+      history: expect.any(HistoryError),
+      token: expect.any(TokenError),
+    });
+    expect(findLeaks(errors)).toEqual([]);
   });
 
   it('for engines, clusters and replica sets', async () => {
