@@ -1,14 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/embedded/engine/engine.ts';
 import { buildCommandLine, type CommandLine } from '../support/cli/command-line.ts';
 import { freePort } from '../support/redis/guarded-server.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../support/redis/oracle.ts';
+import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-eval-'));
+const directory = createTemporaryDirectory();
 const file = (name: string, script: string): string => {
   const path = join(directory, name);
   writeFileSync(path, script);
@@ -30,9 +30,6 @@ const closedAddress = `127.0.0.1:${await freePort()}`;
 let tidelock: CommandLine;
 beforeAll(async () => {
   tidelock = await buildCommandLine();
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true });
 });
 
 describe('tidelock eval', () => {

@@ -1,17 +1,14 @@
 /** The `lab` subcommands as users run them. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { buildCommandLine, type CommandLine } from '../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-lab-'));
+const directory = createTemporaryDirectory();
 let tidelock: CommandLine;
 beforeAll(async () => {
   tidelock = await buildCommandLine();
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true });
 });
 
 const file = (name: string) => join(directory, name);

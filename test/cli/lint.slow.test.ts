@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { buildCommandLine, type CommandLine, captureOutput } from '../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 
 const FILES: Readonly<Record<string, string>> = {
   'good.lua': "return redis.call('GET', KEYS[1])",
@@ -24,7 +24,7 @@ const get = (command) => \`
 \`;
 const copy = \`return redis.call('SET', KEYS[1], \${value}, 'XN')\`;
 `;
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-lint-'));
+const directory = createTemporaryDirectory();
 const at = (name: string): string => join(directory, name);
 
 let tidelock: CommandLine;
@@ -37,16 +37,12 @@ beforeAll(async () => {
   mkdirSync(at('empty'));
   tidelock = await buildCommandLine();
 });
-afterAll(() => {
-  rmSync(directory, { recursive: true });
-});
 
 describe('tidelock lint', () => {
   const comparison = 'attempt to compare number with string; convert the string with tonumber()';
 
   it('prints its summary last after a long report, when stdout and stderr share a pipe', async () => {
-    const file = join(mkdtempSync(join(tmpdir(), 'tidelock-lint-long-')), 'long.lua');
-    onTestFinished(() => rmSync(dirname(file), { recursive: true }));
+    const file = join(createTemporaryDirectory(), 'long.lua');
     writeFileSync(file, 'redis.call("GET", ARGV[1] > 5)\n'.repeat(2000));
     const command = '"$0" "$1" lint --all "$2" 2>&1';
     const { stdout } = await captureOutput(

@@ -1,11 +1,11 @@
 /** Runs Redis's own command-line tools against our server, because people try those first. */
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/embedded/engine/engine.ts';
 import { captureOutput } from '../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 
 const isInstalled = (name: string): boolean => spawnSync('which', [name]).status === 0;
 const toolsInstalled = isInstalled('redis-cli') && isInstalled('redis-benchmark');
@@ -40,11 +40,10 @@ describe.skipIf(!toolsInstalled)('redis-cli and redis-benchmark (need redis-tool
   });
 
   it('runs scripts with --eval', async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'tidelock-tools-'));
+    const directory = createTemporaryDirectory();
     const script = join(directory, 'join.lua');
     writeFileSync(script, 'return KEYS[1] .. ARGV[1]');
     expect(await cli('--eval', script, 'k', ',', 'a')).toBe('ka\n');
-    rmSync(directory, { recursive: true });
   });
 
   it('accepts bulk input with --pipe', async () => {

@@ -1,20 +1,19 @@
 /** The lock in docs/test-tools/lab.md fails and passes the suite exactly as the page says. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { GuaranteeViolation, lockSafetySuite } from '../../src/lab.ts';
 import { CHECKERS } from '../../src/test-tools/lab/check/check-run.ts';
 import { LINEARIZABILITY_DESCRIPTION } from '../../src/test-tools/lab/check/linear/linearizable.ts';
 import { readProjectFile } from '../support/project-files.ts';
+import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 
 const PAGE = readProjectFile('docs/test-tools/lab.md');
 const [LOCK = '', TEST = '', FIX = ''] = [...PAGE.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code);
 
 /** Runs the page's test file against a lock, and returns the guarantees that it violates. */
 async function violationsOf(lock: string): Promise<readonly string[]> {
-  const directory = mkdtempSync(join(tmpdir(), 'tidelock-guide-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = createTemporaryDirectory();
   writeFileSync(join(directory, 'my-lock.mjs'), lock);
   using emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   const suite: typeof lockSafetySuite = (adapter, options) =>

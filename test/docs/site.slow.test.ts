@@ -1,10 +1,9 @@
 /** Builds the documentation site, serves it below a path of a static host, and uses it in Chromium. */
 import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { dirname, extname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
@@ -20,6 +19,7 @@ import { chromiumPath } from '../support/installed.ts';
 import { launchChromium } from '../support/lab/browser.ts';
 import { ROOT } from '../support/project-files.ts';
 import { RUN_FROM_SOURCE_FLAGS } from '../support/source/option.ts';
+import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 
 /** The compressed size of a page with its scripts and styles. */
 const MAX_PAGE_BYTES = 150_000;
@@ -36,7 +36,7 @@ const TYPES: Readonly<Record<string, string>> = {
 let directory: string;
 let pages: readonly string[];
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-site-'));
+  directory = createTemporaryDirectory();
   const env = { ...process.env, NODE_ENV: 'production' };
   await promisify(execFile)(process.execPath, [...RUN_FROM_SOURCE_FLAGS, 'build/site/site.ts', directory], {
     cwd: ROOT,
@@ -46,7 +46,6 @@ beforeAll(async () => {
     (file) => file.endsWith('.html') && !file.startsWith('play'),
   );
 }, BUILD_TIMEOUT_MS);
-afterAll(() => rmSync(directory, { recursive: true }));
 
 const read = (file: string): string => readFileSync(join(directory, file), 'utf8');
 const linksIn = (page: string): readonly string[] =>

@@ -1,18 +1,9 @@
 /** The package's V8 code cache is shared between processes if the program opts in, and never breaks one. */
 import { execFileSync } from 'node:child_process';
-import {
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
+import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 import { APP, tool, write } from './run.ts';
 
 const ENGINE = join(APP, 'node_modules/tidelock/dist/part/engine.cjs');
@@ -26,9 +17,8 @@ console.log(engine.eval("return redis.call('GET', KEYS[1])", ['key'], []));
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-kept-'));
+  directory = createTemporaryDirectory();
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 function run(program = PROGRAM, env: NodeJS.ProcessEnv = { NODE_COMPILE_CACHE: directory }): string {
   const options = { cwd: APP, encoding: 'utf8', env: { ...process.env, ...env } } as const;

@@ -1,10 +1,10 @@
 /** Tests the package as users get it from npm, with the loaders, compilers and bundlers that they use. */
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { IS_SOAK, sampleCases } from '../support/effort.ts';
 import { ROOT } from '../support/project-files.ts';
+import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 import { APP, BARE, run, runTool, tool, write } from './run.ts';
 
 const ES_MODULE = `
@@ -93,13 +93,9 @@ describe('a sample program that uses the installed package', () => {
       // ioredis is CommonJS, and loads Node's modules with `require`.
       const options = { bundle: true, platform: 'node', format, outfile, conditions, banner: { js } };
       await build('esbuild', { ...options, entryPoints: [input] });
-      const alone = mkdtempSync(join(tmpdir(), 'tidelock-alone-'));
-      try {
-        copyFileSync(join(APP, outfile), join(alone, outfile));
-        expect(await run(alone, process.execPath, outfile)).toContain('the job is done');
-      } finally {
-        rmSync(alone, { recursive: true });
-      }
+      const alone = createTemporaryDirectory();
+      copyFileSync(join(APP, outfile), join(alone, outfile));
+      expect(await run(alone, process.execPath, outfile)).toContain('the job is done');
     },
   );
 

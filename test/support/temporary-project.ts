@@ -1,17 +1,16 @@
 /** Creates a user's project for one test. */
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { createTemporaryDirectory } from './temporary-directory.ts';
 
 export type ProjectFiles = Readonly<Record<string, string | Buffer>>;
 
 /** Writes the files to a temporary directory, and makes that the working directory until the test ends. */
 export function enterProject(files: ProjectFiles): void {
-  const [before, root] = [process.cwd(), realpathSync(mkdtempSync(join(tmpdir(), 'tidelock-project-')))];
+  const [before, root] = [process.cwd(), realpathSync(createTemporaryDirectory())];
   onTestFinished(() => {
     process.chdir(before);
-    rmSync(root, { recursive: true });
   });
   process.chdir(root);
   for (const [name, text] of Object.entries({ 'package.json': '{}', ...files })) {

@@ -1,12 +1,13 @@
 /** Tests the CommonJS chunks that the build generates from esbuild's ES modules, and the loader that runs them. */
 import crypto from 'node:crypto';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { EOL, tmpdir } from 'node:os';
+import { EOL } from 'node:os';
 import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { rewriteImportsToLoader, wrapInFunction } from '../../../build/chunk.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const LOADER = fileURLToPath(new URL('../../../src/base/package-loader/loader.cjs', import.meta.url));
 
@@ -93,8 +94,7 @@ it.each<[string, (path: string) => void]>([
 ])(
   "the loader still runs the original code if the package's file is %s just as it is being loaded",
   (_, change) => {
-    const home = mkdtempSync(join(tmpdir(), 'tidelock-loader-'));
-    onTestFinished(() => rmSync(home, { recursive: true }));
+    const home = createTemporaryDirectory();
     const part = join(home, 'part');
     const main = join(part, 'main.cjs');
     mkdirSync(part);

@@ -1,6 +1,5 @@
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
@@ -9,6 +8,7 @@ import { addBundleCommand } from '../../../src/cli/bundle/command.ts';
 import { Engine } from '../../../src/index.ts';
 import { buildCommandLine, type CommandLine, type ProcessResult } from '../../support/cli/command-line.ts';
 import { IS_WINDOWS } from '../../support/platform.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 let tidelock: CommandLine;
 let directory: string;
@@ -16,8 +16,7 @@ beforeAll(async () => {
   tidelock = await buildCommandLine();
 });
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-bundle-'));
-  return () => rmSync(directory, { recursive: true });
+  directory = createTemporaryDirectory();
 });
 
 async function write(files: Readonly<Record<string, string | Buffer>>): Promise<void> {

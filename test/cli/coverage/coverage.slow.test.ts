@@ -1,10 +1,10 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-coverage-test-'));
+const directory = createTemporaryDirectory();
 mkdirSync(join(directory, 'lua'));
 writeFileSync(join(directory, 'lua/run.lua'), 'if KEYS[1] then\n  return 1\nend\nreturn 2\n');
 writeFileSync(join(directory, 'lua/never.lua'), 'return 1\n');
@@ -14,9 +14,6 @@ writeFileSync(join(directory, 'open.js'), `redis.eval("if redis.call('GET', KEYS
 let tidelock: CommandLine;
 beforeAll(async () => {
   tidelock = await buildCommandLine();
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true });
 });
 
 const table = `\
@@ -95,7 +92,7 @@ it("exits with the command's code, and warns if no script ran", async () => {
 });
 
 it('warns if the output of tidelock bundle is out of date, and merges a JavaScript report with --merge', async () => {
-  const root = mkdtempSync(join(tmpdir(), 'tidelock-stale-'));
+  const root = createTemporaryDirectory();
   const cover = () =>
     tidelock.run(
       ['coverage', '--merge', 'js.json', process.execPath, tidelock.path, 'eval', 'add.lua'],
@@ -112,6 +109,5 @@ it('warns if the output of tidelock bundle is out of date, and merges a JavaScri
     /^src\/scripts.ts is out of date, so your tests did not run the current add.lua/,
   );
   const merged = JSON.parse(readFileSync(join(root, 'coverage/lua/coverage-final.json'), 'utf8'));
-  rmSync(root, { recursive: true });
   expect(Object.keys(merged)).toEqual(['/a.js', expect.stringMatching(/add\.lua$/)]);
 });

@@ -1,12 +1,12 @@
 /** The editor definitions cover everything that scripts can use, and are valid Lua. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { fromText } from '../../../src/base/bytes.ts';
 import { generateDefinitionFiles, writeDefinitions } from '../../../src/cli/definitions/definitions.ts';
 import { makeSandboxes, memberOf, namesIn } from '../../../src/script-tools/lint/sandbox/globals.ts';
 import { withSlashes } from '../../support/project-files.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const files = generateDefinitionFiles();
 const lua = Object.entries(files).filter(([name]) => name.endsWith('.lua'));
@@ -41,9 +41,8 @@ it.each([
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-definitions-'));
+  directory = createTemporaryDirectory();
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 it("writeDefinitions overwrites its own earlier output, but not another tool's config.json", async () => {
   const print = vi.spyOn(console, 'log').mockImplementation(() => {});

@@ -1,13 +1,13 @@
 /** The output of `tidelock dump` and `tidelock check` for AOFs, and how `--fix` repairs them. */
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 describe('tidelock dump and tidelock check on an AOF', () => {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-check-'));
+  const dir = createTemporaryDirectory();
   const directory = join(dir, 'appendonlydir');
   const file = join(directory, 'appendonly.aof.1.incr.aof');
   let tidelock: CommandLine;
@@ -17,9 +17,6 @@ describe('tidelock dump and tidelock check on an AOF', () => {
     engine.call('SET', 'last', 1);
     await engine.close();
     tidelock = await buildCommandLine();
-  });
-  afterAll(() => {
-    rmSync(dir, { recursive: true, force: true });
   });
 
   it.each([() => dir, () => directory, () => file])(

@@ -1,13 +1,13 @@
 /** Tests that repairing an AOF keeps the writes before the damage, backs up the rest, and never leaves a gap. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { checkPath } from '../../../src/cli/dump/check.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { AofDirectory } from '../../../src/embedded/persistence/aof/aof-directory.ts';
 import { type CheckedFile, checkAof, repairAof } from '../../../src/embedded/persistence/aof/check-aof.ts';
 import { type Disk, realDisk } from '../../../src/embedded/persistence/disk/disk.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { encodeCommands } from '../../support/wire/encode-commands.ts';
 
 const MANIFEST = join('appendonlydir', 'appendonly.aof.manifest');
@@ -19,8 +19,7 @@ const push = (element: string): string => encodeCommands(`RPUSH list ${element}`
 const DAMAGED = `${push('kept')}damage\r\n${push('lost')}`;
 
 function createDataDirectory(files: Readonly<Record<string, string>>): string {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-repair-'));
-  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const dir = createTemporaryDirectory();
   if (MANIFEST in files) mkdirSync(join(dir, 'appendonlydir'));
   for (const [name, content] of Object.entries(files)) writeFileSync(join(dir, name), content);
   return dir;

@@ -1,13 +1,13 @@
 /** The output of `tidelock dump` and `tidelock check` for RDB files. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 describe('tidelock dump and tidelock check on an RDB file', () => {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-dump-'));
+  const dir = createTemporaryDirectory();
   const file = join(dir, 'dump.rdb');
   let tidelock: CommandLine;
   beforeAll(async () => {
@@ -19,9 +19,6 @@ describe('tidelock dump and tidelock check on an RDB file', () => {
     await engine.save(file);
     writeFileSync(join(dir, 'cut.rdb'), readFileSync(file).subarray(0, -20));
     tidelock = await buildCommandLine();
-  });
-  afterAll(() => {
-    rmSync(dir, { recursive: true, force: true });
   });
 
   it('dump lists the keys, largest first', async () => {

@@ -1,15 +1,15 @@
 /** `tidelock eval` with `rediss://`, against our own server behind TLS on loopback. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { type AddressInfo, connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createServer } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { CERTIFICATE, PRIVATE_KEY } from '../../support/cli/certificate.ts';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-tls-'));
+const directory = createTemporaryDirectory();
 const cacert = join(directory, 'localhost.pem');
 const engine = new Engine({ password: 'hunter22' });
 const secure = createServer({ cert: CERTIFICATE, key: PRIVATE_KEY });
@@ -31,7 +31,6 @@ beforeAll(async () => {
 afterAll(async () => {
   secure.close();
   await engine.close();
-  rmSync(directory, { recursive: true });
 });
 
 const SCRIPT = "return redis.call('PING')";

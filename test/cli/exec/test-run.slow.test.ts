@@ -1,6 +1,5 @@
 /** Every command that wraps a test run keeps it away from the developer's own Redis, or says that it can't. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../src/index.ts';
@@ -8,17 +7,17 @@ import { buildCommandLine } from '../../support/cli/command-line.ts';
 import { IS_WINDOWS } from '../../support/platform.ts';
 import { ROOT } from '../../support/project-files.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const NO_CLIENT_WARNING = /^Warning: no client connected .*REDIS_URL.*\n$/;
 const cli = await buildCommandLine();
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-test-run-'));
+const directory = createTemporaryDirectory();
 /** Plays the developer's Redis, on a port of its own. */
 const local = new Engine();
 const { port } = await local.listen();
 afterEach(() => expect(local.call('KEYS', '*')).toEqual([]));
 afterAll(async () => {
   await local.close();
-  rmSync(directory, { recursive: true });
 });
 
 const program = (body: string): string =>

@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { mayTurborepoStripVariables } from '../../../src/cli/exec/turborepo.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 it.each([
   ['{}', [], {}, true],
@@ -17,8 +17,7 @@ it.each([
 ])(
   'with the turbo.json %s, flags %j and variables %j, REDIS_URL may be lost: %s',
   (config, flags, environment, expected) => {
-    const root = mkdtempSync(join(tmpdir(), 'tidelock-turbo-'));
-    onTestFinished(() => rmSync(root, { recursive: true }));
+    const root = createTemporaryDirectory();
     mkdirSync(join(root, 'api'));
     writeFileSync(join(root, 'turbo.json'), config);
     writeFileSync(join(root, 'api/turbo.json'), '{ "extends": ["//"] }');

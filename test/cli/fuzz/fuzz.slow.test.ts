@@ -1,10 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'tidelock-fuzz-test-'));
+const cwd = createTemporaryDirectory();
 const FILES = {
   'lua/lib/price.lua': "local function price(key)\n  return redis.call('GET', key) + 0\nend\n",
   'lua/sell.lua': '--- @include "lib/price"\nredis.call(\'INCR\', KEYS[1])\nreturn price(KEYS[2])\n',
@@ -19,7 +19,6 @@ let tidelock: CommandLine;
 beforeAll(async () => {
   tidelock = await buildCommandLine();
 });
-afterAll(() => rmSync(cwd, { recursive: true }));
 
 const evaluating = (...args: readonly string[]) => ['--', process.execPath, tidelock.path, 'eval', ...args];
 const fuzz = (...args: readonly string[]) => tidelock.run(['fuzz', ...args], '', {}, cwd);

@@ -1,11 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { fuzz } from '../../../src/cli/fuzz/fuzz.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'tidelock-fuzz-test-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = createTemporaryDirectory();
 
 /** Fuzzes a script that only uses a second key if its first is missing. */
 async function fuzzWith(otherKeys: number, seconds: number) {

@@ -1,12 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { installedVersion, openLibrary } from '../../../src/cli/lab/installed-library.ts';
 import { libraryOf } from '../../../src/test-tools/lab/adapter/library.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-installed-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTemporaryDirectory();
 
 function install(packageName: string, version: string): void {
   const home = join(directory, 'node_modules', packageName);

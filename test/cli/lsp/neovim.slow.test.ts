@@ -3,12 +3,12 @@
  * renaming.
  */
 import { execFile, execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 
 function hasNeovim(): boolean {
@@ -47,7 +47,7 @@ describe.skipIf(!hasNeovim())('in Neovim (needs nvim)', () => {
 
   beforeAll(async () => {
     command = await buildCommandLine();
-    directory = mkdtempSync(join(tmpdir(), 'tidelock-neovim-'));
+    directory = createTemporaryDirectory();
     writeFileSync(join(directory, 'init.lua'), configuration(command));
     writeFileSync(join(directory, 'a.lua'), "local stock = redis.call('GETT', KEYS[1])\nreturn stock\n");
     const args = ['--headless', '--clean', '-u', 'init.lua', '--listen', join(directory, 'socket'), 'a.lua'];
@@ -56,7 +56,6 @@ describe.skipIf(!hasNeovim())('in Neovim (needs nvim)', () => {
   });
   afterAll(async () => {
     await send('<Esc>:qa!<CR>').catch(() => neovim.kill());
-    rmSync(directory, { recursive: true, force: true });
   });
 
   it('shows diagnostics, completions and documentation, and renames a variable', async () => {

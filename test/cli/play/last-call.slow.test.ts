@@ -1,12 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { captureLastCall, readSavedCall } from '../../../src/cli/play/last-call.ts';
 import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { buildCommandLine } from '../../support/cli/command-line.ts';
 import { RUN_FROM_SOURCE_FLAGS } from '../../support/source/option.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const fromHere = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const TAKE = `local left = redis.call('DECR', KEYS[1])
@@ -15,7 +15,7 @@ return left`;
 
 let directory: string;
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-play-'));
+  directory = createTemporaryDirectory();
   mkdirSync(join(directory, 'lua'));
   writeFileSync(join(directory, 'lua/take.lua'), TAKE);
   writeFileSync(
@@ -31,7 +31,6 @@ beforeAll(() => {
     }`,
   );
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Commands run under `tidelock exec`, which is started as a copy of the running program. */
 async function actAsCommandLine(): Promise<void> {

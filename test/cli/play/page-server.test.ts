@@ -1,21 +1,20 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { request } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type PageServer, servePage } from '../../../src/cli/play/page-server.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 let directory: string;
 let server: PageServer;
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-play-'));
+  directory = createTemporaryDirectory();
   for (const name of ['index.html', 'page.css', 'page.js', 'worker.js'])
     writeFileSync(join(directory, name), name);
   server = await servePage(directory, { port: 0 });
 });
 afterAll(async () => {
   await server.close();
-  rmSync(directory, { recursive: true });
 });
 
 interface RequestOptions {

@@ -1,18 +1,18 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { fromText } from '../../../src/base/bytes.ts';
 import { createRequestHandler, type PlayOptions } from '../../../src/cli/play/play.ts';
 import { guessSampleInput } from '../../../src/cli/play/sample-input.ts';
 import type { Project } from '../../../src/script-tools/playground/protocol.ts';
 import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { withSlashes } from '../../support/project-files.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 let directory: string;
 const pathOf = (name: string): string => withSlashes(join(directory, name));
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-play-'));
+  directory = createTemporaryDirectory();
   writeFileSync(pathOf('take.lua'), 'return 1');
   writeFileSync(
     pathOf('library.lua'),
@@ -20,7 +20,6 @@ beforeAll(() => {
   );
   writeFileSync(pathOf('limit.ts'), "const TAKE = `return redis.call('GET', KEYS[1])`;");
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Returns the project that the page receives for these command-line arguments. */
 async function projectFor(args: readonly string[], options: Partial<PlayOptions> = {}): Promise<Project> {

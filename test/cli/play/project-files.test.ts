@@ -1,23 +1,22 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type { PageResponse } from '../../../src/cli/play/page-server.ts';
 import { ProjectFiles } from '../../../src/cli/play/project-files.ts';
 import { canCreateLinks } from '../../support/platform.ts';
 import { withSlashes } from '../../support/project-files.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 let directory: string;
 let files: ProjectFiles;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-project-'));
+  directory = createTemporaryDirectory();
   mkdirSync(join(directory, 'lua'));
   writeFileSync(join(directory, 'secret.lua'), 'return 0');
   writeFileSync(join(directory, 'lua/a.lua'), "return 'ä'");
   writeFileSync(join(directory, 'lua/whole.lua'), '--- @include "a"\nreturn 2');
   files = new ProjectFiles(join(directory, 'lua'));
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 interface RequestOptions {
   readonly method?: string;

@@ -1,11 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-portable-test-'));
+const directory = createTemporaryDirectory();
 mkdirSync(join(directory, 'lua'));
 writeFileSync(
   join(directory, 'lua/copy.lua'),
@@ -17,9 +17,6 @@ writeFileSync(join(directory, 'lua/never.lua'), "return redis.call('TIME')\n");
 let tidelock: CommandLine;
 beforeAll(async () => {
   tidelock = await buildCommandLine();
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true });
 });
 
 const running = (file: string, ...args: readonly string[]): readonly string[] => [

@@ -1,12 +1,11 @@
 /** `tidelock race` explores a file, and reports through its exit code whether there is a race condition. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import { race } from '../../../src/cli/race/race.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-race-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTemporaryDirectory();
 afterEach(() => {
   vi.restoreAllMocks();
   process.exitCode = undefined;

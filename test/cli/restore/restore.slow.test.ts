@@ -1,20 +1,19 @@
 /** The output and exit codes of `tidelock restore`. The commands that tidelock prints are run as they are. */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { readValue, SNAPSHOT, tidelock as writeData } from '../../embedded/persistence/open/directories.ts';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-const home = mkdtempSync(join(tmpdir(), 'tidelock-restore-'));
+const home = createTemporaryDirectory();
 const backup = join(home, 'backup', SNAPSHOT);
 let tidelock: CommandLine;
 beforeAll(async () => {
   await writeData(join(home, 'backup'), false, 'SET k new; SAVE');
   tidelock = await buildCommandLine();
 });
-afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 function runPrintedCommand(text: string) {
   const words = /tidelock (restore [^`\r\n]*)/.exec(text)?.[1]?.match(/"[^"]*"|'[^']*'|\S+/g) ?? [];

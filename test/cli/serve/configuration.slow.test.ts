@@ -1,10 +1,9 @@
 /** `tidelock serve redis.conf`: reads, applies and rewrites existing configuration files. */
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import {
   CERTIFICATE,
   OTHER_CERTIFICATE,
@@ -13,20 +12,18 @@ import {
 } from '../../support/cli/certificate.ts';
 import { buildCommandLine, type CommandLine, type RunningProcess } from '../../support/cli/command-line.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 
 let tidelock: CommandLine;
-const dir = mkdtempSync(join(tmpdir(), 'tidelock-conf-'));
+const dir = createTemporaryDirectory();
 const running: RunningProcess[] = [];
 beforeAll(async () => {
   tidelock = await buildCommandLine();
 });
 afterEach(() => {
   for (const server of running.splice(0)) server.process.kill('SIGKILL');
-});
-afterAll(() => {
-  rmSync(dir, { recursive: true, force: true });
 });
 
 function file(name: string, text: string | Buffer): string {

@@ -1,9 +1,8 @@
 /** `tidelock serve` opens new ports at runtime when CONFIG SET asks for them. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { type Directive, parseDirective } from '../../../src/cli/serve/config-file.ts';
 import { listen } from '../../../src/cli/serve/listen.ts';
 import { settingsOf } from '../../../src/cli/serve/setting.ts';
@@ -11,10 +10,10 @@ import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { CERTIFICATE, PRIVATE_KEY } from '../../support/cli/certificate.ts';
 import { localSocketPath } from '../../support/platform.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 
-const dir = mkdtempSync(join(tmpdir(), 'tidelock-listen-'));
-afterAll(() => rmSync(dir, { recursive: true, force: true }));
+const dir = createTemporaryDirectory();
 
 /** Returns the name in the certificate of the TLS server at a port, or undefined if nothing answers. */
 function certificateNameAt(port: number): Promise<string | undefined> {

@@ -1,8 +1,6 @@
 /** A server that starts with a data directory: clients that connect immediately, and the log's loading messages. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { fromText } from '../../../src/base/bytes.ts';
 import { openEngine } from '../../../src/cli/serve/open-engine.ts';
 import { settingsOf } from '../../../src/cli/serve/setting.ts';
@@ -11,15 +9,13 @@ import { buildCommandLine, type CommandLine } from '../../support/cli/command-li
 import { shutDown } from '../../support/cli/shut-down.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 
 let tidelock: CommandLine;
-const dir = mkdtempSync(join(tmpdir(), 'tidelock-loading-'));
+const dir = createTemporaryDirectory();
 beforeAll(async () => {
   tidelock = await buildCommandLine();
-});
-afterAll(() => {
-  rmSync(dir, { recursive: true, force: true });
 });
 
 /** Connects as soon as the server accepts connections. */

@@ -1,19 +1,16 @@
 /** `tidelock serve` with a data directory: the data survives a restart. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
 import { shutDown } from '../../support/cli/shut-down.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 
 let tidelock: CommandLine;
-const dir = mkdtempSync(join(tmpdir(), 'tidelock-serve-'));
+const dir = createTemporaryDirectory();
 beforeAll(async () => {
   tidelock = await buildCommandLine();
-});
-afterAll(() => {
-  rmSync(dir, { recursive: true, force: true });
 });
 
 async function serveOnce(request: readonly string[]): Promise<string> {

@@ -1,25 +1,22 @@
 /** `tidelock serve --replicaof`, with TLS to a master that asks for a certificate. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { CERTIFICATE, PRIVATE_KEY } from '../../support/cli/certificate.ts';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 
 let tidelock: CommandLine;
-const dir = mkdtempSync(join(tmpdir(), 'tidelock-replicaof-'));
+const dir = createTemporaryDirectory();
 const [certificate, key] = [join(dir, 'cert.pem'), join(dir, 'key.pem')];
 const TLS = ['--tls-cert-file', certificate, '--tls-key-file', key, '--tls-ca-cert-file', certificate];
 beforeAll(async () => {
   writeFileSync(certificate, CERTIFICATE);
   writeFileSync(key, PRIVATE_KEY);
   tidelock = await buildCommandLine();
-});
-afterAll(() => {
-  rmSync(dir, { recursive: true, force: true });
 });
 
 /** Starts a server, and returns a client and a function that stops it. */

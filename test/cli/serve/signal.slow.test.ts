@@ -1,19 +1,15 @@
 /** `shutdown-on-sigterm`: whether a signal saves the data. */
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
 import { ReplicationStream } from '../../support/redis/replication.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 
 let tidelock: CommandLine;
-const home = mkdtempSync(join(tmpdir(), 'tidelock-signal-'));
 beforeAll(async () => {
   tidelock = await buildCommandLine();
-});
-afterAll(() => {
-  rmSync(home, { recursive: true, force: true });
 });
 
 /** Starts a server that has an unsaved write. */
@@ -36,7 +32,7 @@ describe('SIGTERM', () => {
   ])(
     'with shutdown-on-sigterm %s and save points %j, stops the server with exit code 0 (data saved: %j)',
     async (options, save, isSaved) => {
-      const dir = mkdtempSync(join(home, 'data-'));
+      const dir = createTemporaryDirectory();
       const flags = ['--dir', dir, '--save', ...save, '--shutdown-on-sigterm', ...options.split(' ')];
       const { server, client } = await start(...flags);
       client.close();
@@ -59,7 +55,7 @@ describe('SIGTERM', () => {
     ['with an AOF', '--appendonly', 'yes'],
     ['with shutdown-on-sigterm save', '--save', '', '--shutdown-on-sigterm', 'save'],
   ])("doesn't stop a server that fails to save, unless it is forced: %s", async (_when, ...flags) => {
-    const dir = mkdtempSync(join(home, 'data-'));
+    const dir = createTemporaryDirectory();
     const { server, client } = await start('--dir', dir, ...flags);
     // A directory at the file's path can't be replaced, not even by root.
     mkdirSync(join(dir, 'dump.rdb', 'x'), { recursive: true });
@@ -77,7 +73,7 @@ describe('SIGTERM', () => {
 
 describe.each(['SIGINT', 'SIGHUP'] as const)('%s', (signal) => {
   it('saves the data and exits cleanly', async () => {
-    const dir = mkdtempSync(join(home, 'data-'));
+    const dir = createTemporaryDirectory();
     const { server, client } = await start('--dir', dir);
     client.close();
     server.process.kill(signal);
@@ -87,7 +83,7 @@ describe.each(['SIGINT', 'SIGHUP'] as const)('%s', (signal) => {
 
   // npx forwards a Ctrl+C that the server also gets from the terminal.
   it('does the same if it is sent twice', async () => {
-    const dir = mkdtempSync(join(home, 'data-'));
+    const dir = createTemporaryDirectory();
     // Node removes its signal handlers while it exits, so a timer keeps it running until the second signal.
     const { server, client } = await startWith(
       { NODE_OPTIONS: '--import=data:text/javascript,setInterval(()=>{},1e6)' },

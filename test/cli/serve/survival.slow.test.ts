@@ -1,25 +1,23 @@
 /** `tidelock serve` keeps serving and saving when it runs short of files, memory or its own code. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { buildCommandLine } from '../../support/cli/command-line.ts';
 import { ROOT } from '../../support/project-files.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 
 let cli = '';
-const home = mkdtempSync(join(tmpdir(), 'tidelock-survival-'));
 beforeAll(async () => {
   cli = (await buildCommandLine()).path;
 });
-afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 /** Starts a server with a data directory, after a shell command such as `ulimit`. */
 async function start(nodeArgs: readonly string[], before = ':') {
-  const dir = mkdtempSync(join(home, 'data-'));
+  const dir = createTemporaryDirectory();
   const args = [process.execPath, ...nodeArgs, 'serve', '--port', '0', '--dir', dir];
   const server = spawn('sh', ['-c', `${before}; exec "$@"`, 'sh', ...args]);
   onTestFinished(() => void server.kill('SIGKILL'));
@@ -51,7 +49,7 @@ it('lowers maxclients to fit the open-file limit, and SAVE still succeeds when a
 it.each(['removed', 'replaced'])(
   'a running server keeps working after the tidelock package on disk has been %s',
   async (change) => {
-    const project = mkdtempSync(join(home, 'project-'));
+    const project = createTemporaryDirectory();
     const copy = join(project, 'tidelock');
     cpSync(dirname(dirname(cli)), copy, { recursive: true });
     symlinkSync(join(ROOT, 'node_modules'), join(project, 'node_modules'));

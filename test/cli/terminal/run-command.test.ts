@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { runCommand } from '../../../src/cli/terminal/run-command.ts';
 import { quoteForWindows } from '../../../src/cli/terminal/windows-command.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 it('runCommand passes arguments and environment variables unchanged', async () => {
   const program =
@@ -37,13 +37,12 @@ it.each([
 it.skipIf(process.platform === 'win32')(
   'on Windows, stopping a command kills its whole process tree',
   async () => {
-    const bin = mkdtempSync(join(tmpdir(), 'tidelock-taskkill-'));
+    const bin = createTemporaryDirectory();
     const { platform } = process;
     const { PATH } = process.env;
     onTestFinished(() => {
       Object.defineProperty(process, 'platform', { value: platform });
       Object.assign(process.env, { PATH });
-      rmSync(bin, { recursive: true });
     });
     writeFileSync(join(bin, 'taskkill'), `#!/bin/sh\necho "$@" > ${bin}/words\nkill "$2"\n`, { mode: 0o755 });
     Object.assign(process.env, { PATH: `${bin}:${PATH}` });

@@ -1,16 +1,15 @@
 /** Tests closing an engine whose data cannot be saved: data is never lost silently, and nothing hangs. */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { runProgram } from '../../support/program.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 let dir = '';
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'tidelock-close-'));
+  dir = createTemporaryDirectory();
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /** Puts a directory at the file's path, which not even root can replace. */
 const blockSnapshotFile = (directory = dir): string | undefined =>

@@ -2,12 +2,12 @@
  * Tests data that fills the heap. Each scenario runs in a process with little memory, which would crash if tidelock did
  * not reject writes.
  */
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { sampleCases } from '../../support/effort.ts';
 import { runProgram } from '../../support/program.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { encodeCommands } from '../../support/wire/encode-commands.ts';
 
 const HEAP = ['--max-old-space-size=100'];
@@ -107,8 +107,7 @@ describe('with a full heap, the process survives, data stays intact, and writes 
 });
 
 it("an AOF that doesn't fit into the heap is refused, and left unchanged", async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-heap-'));
-  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const dir = createTemporaryDirectory();
   const path = join(dir, 'appendonly.aof');
   const value = 'v'.repeat(1_000);
   writeFileSync(

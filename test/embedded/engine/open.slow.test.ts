@@ -1,22 +1,21 @@
 /** Tests an engine with a data directory: what survives a restart, and who may open the directory. */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { DirectoryInUse } from '../../../src/embedded/persistence/disk/directory-in-use.ts';
 import { RdbFileError } from '../../../src/embedded/rdb/file/rdb-file-error.ts';
 import { programArguments, runProgram } from '../../support/program.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 
 describe('an engine with a data directory', () => {
   let dir = '';
   beforeEach(() => {
-    dir = mkdtempSync(join(tmpdir(), 'tidelock-open-'));
+    dir = createTemporaryDirectory();
   });
-  afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
   it('restores keys, TTLs and functions when it is reopened', async () => {
     const first = await Engine.open({ dir: join(dir, 'new', 'folder') });
@@ -188,7 +187,7 @@ describe('an engine with a data directory', () => {
 
 describe('Engine.load', () => {
   it('reads gzipped snapshots, and throws RdbFileError for invalid input', async () => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-load-'));
+    const dir = createTemporaryDirectory();
     const engine = new Engine();
     engine.call('SET', 'a', 'x'.repeat(5000));
     const path = join(dir, 'dump.rdb');
@@ -209,6 +208,5 @@ describe('Engine.load', () => {
     await expect(Engine.load(join(dir, 'none.rdb'))).rejects.toThrow(/ENOENT/);
     await expect(Engine.load(gzipSync('no dump').subarray(0, 20))).rejects.toThrow(RdbFileError);
     await engine.close();
-    rmSync(dir, { recursive: true, force: true });
   });
 });

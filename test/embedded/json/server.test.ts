@@ -1,13 +1,11 @@
 /** JSON documents in the rest of the server: scripts, ACLs, events, memory limits, files, replicas and HTTP. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Redis } from '@upstash/redis';
 import { expect, it, onTestFinished } from 'vitest';
 import { startSingleNodeCluster } from '../../../src/embedded/topology/single-node-cluster.ts';
 import { Engine, type OpenOptions } from '../../../src/index.ts';
 import { EngineConnection, splitRequests } from '../../support/commands/differential.ts';
 import { startPair } from '../../support/replication/engines.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const DOCUMENT = '{"z":9223372036854775807,"a":[1.0,"é",null]}';
 
@@ -76,8 +74,7 @@ it.each<[string, Omit<OpenOptions, 'dir'>]>([
   ['the AOF', { appendonly: true }],
   ['an AOF without an RDB preamble', { appendonly: true, config: { 'aof-use-rdb-preamble': 'no' } }],
 ])('a document survives a restart from %s', async (_title, options) => {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-json-'));
-  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const dir = createTemporaryDirectory();
   const engine = await Engine.open({ ...options, dir });
   engine.call('JSON.SET', 'k', '$', DOCUMENT);
   // Nested more deeply than a single argument may be.

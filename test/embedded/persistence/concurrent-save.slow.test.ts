@@ -1,11 +1,11 @@
 /** Tests saves that overlap with each other, with a long script, with `close()` or with the end of the process. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 import { info, readSnapshot, reopen, startWithSnapshot } from './aof/simulated-engine.ts';
 
@@ -166,8 +166,7 @@ function withResolvers(): { promise: Promise<void>; resolve: () => void } {
 }
 
 it('SHUTDOWN leaves a snapshot alone that is up to date', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-shutdown-'));
-  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const dir = createTemporaryDirectory();
   const log: string[] = [];
   const engine = await Engine.open({ dir, onLog: (message) => log.push(message) });
   for (const request of ['SET k old', 'SAVE', 'SHUTDOWN'])

@@ -1,25 +1,16 @@
 /** Every way to stop an engine leaves its data in the directory, whatever has happened to the files meanwhile. */
-import {
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { PersistenceManager } from '../../../src/embedded/persistence/persistence-manager.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
 import { IS_WINDOWS } from '../../support/platform.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { info, readSnapshot } from './aof/simulated-engine.ts';
 
 let dir = '';
-beforeEach(() => void (dir = mkdtempSync(join(tmpdir(), 'tidelock-final-'))));
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
+beforeEach(() => void (dir = createTemporaryDirectory()));
 
 const STOPS: Readonly<Record<string, (engine: Engine) => void>> = {
   'close()': () => {},

@@ -2,18 +2,18 @@
  * Stored data must stay readable. `format` contains a data directory in each format that tidelock has ever written, and
  * every later version must open it. Add a directory for a new format, and never regenerate the existing ones.
  */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const FORMATS = fileURLToPath(new URL('format', import.meta.url));
 
 describe('a data directory written by an earlier version', () => {
   it.each(readdirSync(FORMATS))('opens with all data intact: %s', async (name) => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-format-'));
+    const dir = createTemporaryDirectory();
     cpSync(join(FORMATS, name), dir, { recursive: true });
     const engine = await Engine.open({ dir, save: '' });
     const { digest, keys, expiring, reply } = JSON.parse(readFileSync(join(dir, 'expected.json'), 'utf8'));
@@ -21,6 +21,5 @@ describe('a data directory written by an earlier version', () => {
     expect(engine.call('INFO', 'keyspace')).toContain(`db0:keys=${keys},expires=${expiring}`);
     expect(engine.call('FCALL', 'twice', 0, 21)).toBe(reply);
     await engine.close();
-    rmSync(dir, { recursive: true, force: true });
   });
 });

@@ -1,11 +1,11 @@
 /** The state that Redis 8.8 added to streams, exchanged with redis-server 8.8 in both directions. */
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { EngineConnection, REDIS_8_8, splitRequests } from '../../support/commands/differential.ts';
 import { isInstalled, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 
 const { server, compat } = REDIS_8_8;
@@ -40,10 +40,9 @@ interface Side {
 }
 
 function directory(from?: string): string {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-redis-8-8-'));
+  const dir = createTemporaryDirectory();
   if (from !== undefined)
     cpSync(join(from, 'appendonlydir'), join(dir, 'appendonlydir'), { recursive: true });
-  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   return dir;
 }
 

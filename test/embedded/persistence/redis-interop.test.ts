@@ -3,8 +3,6 @@
  * TTLs.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
@@ -12,6 +10,7 @@ import { EngineConnection } from '../../support/commands/differential.ts';
 import { findOnPath } from '../../support/installed.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
 import { fileCheckerFor, REFERENCE_COMPAT } from '../../support/redis/reference-server.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { everyValue } from './value/every-value.ts';
 
 const LIBRARY =
@@ -78,7 +77,7 @@ describe.skipIf(!oracleAvailable)('RDB file interoperability (needs redis-server
     ['in the background', ''],
     ['by SAVE', 'SAVE'],
   ])('a file saved by tidelock %s loads in redis-server with the same data', async (_how, command) => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-exchange-'));
+    const dir = createTemporaryDirectory();
     const engine = await Engine.open({ dir, save: '', compat: REFERENCE_COMPAT });
     const ours = new EngineConnection(engine);
     for (const each of commands) ours.call(each);

@@ -1,25 +1,16 @@
 /** Tests that a cancelled save, a refused reload or a refused start loses no data. */
-import {
-  appendFileSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { readSnapshot } from './aof/simulated-engine.ts';
 
 let dir = '';
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'tidelock-refused-'));
+  dir = createTemporaryDirectory();
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const snapshotPath = (): string => join(dir, 'dump.rdb');
 

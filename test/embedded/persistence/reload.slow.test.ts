@@ -1,12 +1,10 @@
 /** Tests that data created by any commands is unchanged after it is saved and reloaded. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
 import { SEED } from '../../support/seed.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { FUZZ_KEYS, fuzzRequest } from '../fuzz/grammar.ts';
 
 /** The queries to run on each key. Encodings may be more compact after a reload, as in redis-server. */
@@ -51,8 +49,7 @@ it.each([
 ])(
   "DEBUG RELOAD $args in a transaction doesn't make the AOF repeat the transaction's earlier writes",
   async ({ args, expected }) => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-reload-'));
-    onTestFinished(() => rmSync(dir, { recursive: true }));
+    const dir = createTemporaryDirectory();
     const engine = await Engine.open({ dir, appendonly: true, save: '', clock: 'manual' });
     // If the reload drops an expired key, it appends the whole dataset to the AOF.
     engine.call('DEBUG', 'SET-ACTIVE-EXPIRE', 0);

@@ -1,12 +1,11 @@
 /** Tests that replicas resync partially from their snapshot after a restart, and after a restart of their master. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
 import { fieldsOf } from '../../support/replication/engines.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 
 type Kind = 'tidelock' | 'redis-server';
@@ -17,7 +16,7 @@ const NO_PING = ['--repl-ping-replica-period', '3600'] as const;
 /** A server that can be stopped and restarted as either implementation, with the same port and files. */
 class Member {
   readonly port: number;
-  readonly #dir = mkdtempSync(join(tmpdir(), 'tidelock-member-'));
+  readonly #dir = createTemporaryDirectory();
   readonly #master: Member | undefined;
   #end: () => Promise<unknown> = async () => {};
 

@@ -1,7 +1,4 @@
 /** Tests WAITAOF, which waits until a connection's writes are synced to the AOFs of the master and its replicas. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ManualWorld } from '../../../src/base/world.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
@@ -9,15 +6,15 @@ import type { EngineOptions } from '../../../src/embedded/engine/option/engine-o
 import { EngineConnection } from '../../support/commands/differential.ts';
 import { isInstalled, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
 import { infoOf, replicationOf } from '../../support/replication/engines.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 
 /** Opens an engine with an AOF in its own directory. */
 async function open(options: EngineOptions = {}): Promise<Engine> {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-waitaof-'));
+  const dir = createTemporaryDirectory();
   const engine = await Engine.open({ dir, save: '', appendonly: true, ...options });
   onTestFinished(async () => {
     await engine.close();
-    rmSync(dir, { recursive: true, force: true });
   });
   return engine;
 }

@@ -1,7 +1,5 @@
 /** Engines and redis-servers that replicate each other. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
@@ -11,6 +9,7 @@ import { oracleAvailable, RawConnection } from '../../support/redis/oracle.ts';
 import { ReplicationStream } from '../../support/redis/replication.ts';
 import { fieldsOf, infoOf } from '../../support/replication/engines.ts';
 import { infoOfRedis, startEngine, startRedis, waitUntilInSync } from '../../support/replication/servers.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 
 describe.skipIf(!oracleAvailable)('replication between tidelock and redis-server (need redis-server)', () => {
@@ -54,13 +53,12 @@ describe.skipIf(!oracleAvailable)('replication between tidelock and redis-server
     const { engine, port } = await startEngine();
     engine.call('SET', 'k', 'v');
     engine.call('FUNCTION', 'LOAD', "#!lua name=l\nredis.register_function('f', function() return 'f' end)");
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-functions-'));
+    const dir = createTemporaryDirectory();
     const path = join(dir, 'functions.rdb');
     await promisify(execFile)('redis-cli', ['-p', String(port), '--functions-rdb', path]);
     const loaded = await Engine.load(path);
     expect([loaded.call('DBSIZE'), loaded.call('FCALL', 'f', 0)]).toEqual([0, 'f']);
     await loaded.close();
-    rmSync(dir, { recursive: true, force: true });
   });
 
   it('INFO replication has the same fields for masters and replicas', async () => {

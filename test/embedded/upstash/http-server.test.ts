@@ -1,12 +1,12 @@
 /** Upstash's REST protocol on the wire: forms of requests, encodings, streams, and bad input. */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { request } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { withoutDelay } from '../../support/client/reply.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 
 const TOKEN = 'a-secret-token';
@@ -121,8 +121,7 @@ describe('commands over the REST API', () => {
   });
 
   it('writes to the AOF before it replies', async () => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-http-'));
-    onTestFinished(() => rmSync(dir, { recursive: true }));
+    const dir = createTemporaryDirectory();
     await using durable = await Engine.open({ dir, appendonly: true });
     ({ url } = await durable.listen({ http: true }));
     await send('/set/saved/1');

@@ -2,13 +2,12 @@
  * Tests vector set behaviour that the differential tests cannot cover: propagation, copies, snapshots, AOFs and
  * replicas.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Engine, type OpenOptions } from '../../../src/index.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
 import { canonicalizeReply, isInstalled, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 /** Too many elements for a search to use a linear scan. */
 const COUNT = 1200;
@@ -111,7 +110,7 @@ describe('vector sets', () => {
     ['a log', { appendonly: true }],
     ['an AOF without an RDB preamble', { appendonly: true, config: { 'aof-use-rdb-preamble': 'no' } }],
   ])('survive a restart from %s', async (_title, options) => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-vectors-'));
+    const dir = createTemporaryDirectory();
     const engine = await Engine.open({ ...options, dir });
     fill(engine);
     if (options.appendonly) engine.call('BGREWRITEAOF');
@@ -122,7 +121,6 @@ describe('vector sets', () => {
     const again = await Engine.open({ ...options, dir });
     expect(visibleState(again)).toEqual(before);
     await again.close();
-    rmSync(dir, { recursive: true });
   });
 
   it('propagate only writes that change something, including vector updates', () => {
@@ -152,7 +150,7 @@ describe('vector sets', () => {
 
 describe.skipIf(!isInstalled('redis-server-8'))('RDB files with vector sets (needs redis-server-8)', () => {
   it('can be exchanged with redis-server, including the graph links', async () => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-vectors-'));
+    const dir = createTemporaryDirectory();
     const engine = await Engine.open({ dir, save: '', compat: 'redis-8.0' });
     fill(engine);
     await engine.save(join(dir, 'dump.rdb'));
@@ -171,6 +169,5 @@ describe.skipIf(!isInstalled('redis-server-8'))('RDB files with vector sets (nee
     theirs.close();
     await server.stop();
     await engine.close();
-    rmSync(dir, { recursive: true, force: true });
   });
 });

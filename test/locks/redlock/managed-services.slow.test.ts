@@ -1,7 +1,6 @@
 /** Locks with default options on imitations of managed services, and on engines that are passed directly. */
 
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -12,6 +11,7 @@ import type { TargetName } from '../../../src/embedded/portable/target/target-ty
 import { type Instance, LockUnavailable, Redlock } from '../../../src/redlock.ts';
 import { createCachingEngine } from '../../support/compile-cache.ts';
 import { flushPending } from '../../support/redlock/quorum.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {
@@ -19,8 +19,7 @@ afterEach(async () => {
 });
 
 function newDirectory(): string {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-service-'));
-  cleanups.push(() => rmSync(dir, { recursive: true, force: true }));
+  const dir = createTemporaryDirectory();
   return dir;
 }
 

@@ -1,6 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Engine } from '../../../src/index.ts';
 import {
@@ -10,6 +8,7 @@ import {
   type FuzzScriptOptions,
   fuzzScript,
 } from '../../../src/scripts.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { PUBLIC_BUGS } from './public-bugs.ts';
 
 type Options = Partial<FuzzScriptOptions<readonly string[], unknown>>;
@@ -188,10 +187,9 @@ it.each([
 ])(
   'the fuzzer turns rules off, globally or for one path, according to this tidelock.lint.json: %j',
   async (settings, count) => {
-    const [before, root] = [process.cwd(), mkdtempSync(join(tmpdir(), 'tidelock-fuzz-test-'))];
+    const [before, root] = [process.cwd(), createTemporaryDirectory()];
     onTestFinished(() => {
       process.chdir(before);
-      rmSync(root, { recursive: true });
     });
     process.chdir(root);
     writeFileSync('tidelock.lint.json', JSON.stringify(settings));

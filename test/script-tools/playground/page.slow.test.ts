@@ -1,7 +1,6 @@
 /** Tests the playground in a real browser, as `tidelock play` serves it. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { brotliCompressSync, constants } from 'node:zlib';
 import type { Browser, Page } from 'playwright-core';
@@ -14,6 +13,7 @@ import { decodeLink, type LinkState } from '../../../src/script-tools/playground
 import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { chromiumPath } from '../../support/installed.ts';
 import { launchChromium } from '../../support/lab/browser.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 /** The size limit for the first load, at the fast compression level that hosts use on the fly. */
 const MAX_BYTES = 515_000;
@@ -26,13 +26,12 @@ const FAST_COMPRESSION = { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } };
 let directory: string;
 let server: PageServer;
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-page-'));
+  directory = createTemporaryDirectory();
   await buildPlayground(directory);
   server = await servePage(directory, { port: 0 });
 });
 afterAll(async () => {
   await server.close();
-  rmSync(directory, { recursive: true });
 });
 
 it("the playground's first load is under 515 kB compressed", () => {

@@ -1,12 +1,12 @@
 /** Maps the lines of a script that the server received to the lines of the user's files. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are programs in strings
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { lineOf, originOf } from '../../../src/embedded/scripting/include/expanded-script.ts';
 import { readNamedScript } from '../../../src/script-tools/project/named-script.ts';
 import { createProjectReader, Project } from '../../../src/script-tools/project/project.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const FILE = `-- Adds, and says so.
 local n = redis.call('INCRBY', KEYS[1], ARGV[1])
@@ -15,7 +15,7 @@ return n
 `;
 
 it('rereads a project only if a file has changed', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'tidelock-reader-'));
+  const directory = createTemporaryDirectory();
   const read = createProjectReader({ root: directory, include: ['**/*.lua'], exclude: [] });
   expect(read().luaFiles).toEqual([]);
   writeFileSync(join(directory, 'a.lua'), 'return 1');
@@ -24,7 +24,6 @@ it('rereads a project only if a file has changed', () => {
   expect(read()).toBe(project);
   writeFileSync(join(directory, 'a.lua'), 'return 10');
   expect(read().luaFiles).toEqual([{ path: 'a.lua', source: 'return 10' }]);
-  rmSync(directory, { recursive: true });
 });
 
 it.each([
@@ -221,8 +220,7 @@ describe('a script that was joined at run time is mapped to its pieces', () => {
 });
 
 describe('selecting a script with FILE:NAME', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'tidelock-project-'));
-  afterAll(() => rmSync(directory, { recursive: true }));
+  const directory = createTemporaryDirectory();
   const file = join(directory, 'limit.ts');
   writeFileSync(
     file,

@@ -1,15 +1,14 @@
 /** Runs the modules generated for imported `.lua` files as CommonJS. test/package runs them in the real tools. */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 import { addLuaImports } from '../../../src/script-tools/script-module/jest-config.ts';
 import { LuaImporter, readImportedScript } from '../../../src/script-tools/script-module/lua-import.ts';
 import * as runtime from '../../../src/scripts.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'tidelock-import-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = createTemporaryDirectory();
 
 function importScript(source: string): { readonly count: runtime.ClientScript; readonly default?: unknown } {
   const path = join(root, 'count.lua');

@@ -1,14 +1,12 @@
 /** No supported client reaches a real server through any entry point. Each entry point runs in its own process. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 import { runProgram } from '../../support/program.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-bundled-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTemporaryDirectory();
 /** A bundled copy of ioredis, which can't be recognised by its path or by stack frames. */
 const BUNDLED = join(directory, 'client.cjs');
 buildSync({ entryPoints: ['ioredis'], bundle: true, platform: 'node', outfile: BUNDLED, logLevel: 'silent' });

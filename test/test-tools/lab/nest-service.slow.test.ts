@@ -1,11 +1,11 @@
 /** The lab tests a NestJS service as it is, with its decorators and path aliases. */
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import type { BasicLock, ClientAdapter } from '../../../src/lab.ts';
 import { runSuite } from '../../support/lab/suite-outcome.ts';
 import { ROOT } from '../../support/project-files.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const COMPILER_OPTIONS = {
   experimentalDecorators: true,
@@ -41,8 +41,7 @@ const adapter: ClientAdapter<BasicLock> = {
 };
 
 async function check(release: string, level: 'port' | 'socket', startOn = adapter.startOn) {
-  const directory = mkdtempSync(join(tmpdir(), 'tidelock-nest-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = createTemporaryDirectory();
   symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'), 'junction');
   writeFileSync(join(directory, 'tsconfig.json'), JSON.stringify({ compilerOptions: COMPILER_OPTIONS }));
   writeFileSync(join(directory, 'tokens.ts'), "export const REDIS = 'redis';");

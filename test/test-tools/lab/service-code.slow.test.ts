@@ -1,13 +1,13 @@
 /** The code around a service's lock either works in the lab, or leaves the lock untested. It is never the lock's bug. */
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { createServer, get } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type BasicLock, type ClientAdapter, explore, planOf, run } from '../../../src/lab.ts';
 import { runSuite } from '../../support/lab/suite-outcome.ts';
 import { ROOT } from '../../support/project-files.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const TEST_COUNT = 16;
 
@@ -22,8 +22,7 @@ interface Service {
 
 /** Writes a correct lock into a CommonJS TypeScript project. */
 function installService({ head = '', statement = '', outside }: Service) {
-  const directory = mkdtempSync(join(tmpdir(), 'tidelock-service-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = createTemporaryDirectory();
   symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'), 'junction');
   writeFileSync(join(directory, 'package.json'), '{}');
   writeFileSync(join(directory, 'tsconfig.json'), '{ "compilerOptions": { "module": "commonjs" } }');

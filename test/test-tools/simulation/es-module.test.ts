@@ -2,16 +2,15 @@
  * ES modules and TypeScript behave in a simulated process as they do in Node and TypeScript, but use that process's
  * globals.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../src/base/world.ts';
 import { ModuleGraph } from '../../../src/test-tools/simulation/module-graph.ts';
 import { Project } from '../../../src/test-tools/simulation/project.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-es-module-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = createTemporaryDirectory();
 
 let projects = 0;
 /** Writes the files, and requires the first one in a new simulated process. */

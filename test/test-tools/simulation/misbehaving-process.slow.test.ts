@@ -1,11 +1,10 @@
 /** Misbehaving simulated processes are stopped or reported, and the rest of the simulation continues. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { BusyLoopGuard } from '../../../src/test-tools/lab/world/busy-loop.ts';
 import { createClocks, Machine } from '../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../src/test-tools/lab/world/random.ts';
@@ -16,10 +15,10 @@ import { Timeline } from '../../../src/test-tools/lab/world/timeline.ts';
 import { ModuleGraph } from '../../../src/test-tools/simulation/module-graph.ts';
 import { NO_MONITOR } from '../../../src/test-tools/simulation/process-monitor.ts';
 import { RUN_FROM_SOURCE_FLAGS } from '../../support/source/option.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const here = fileURLToPath(import.meta.url);
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-guest-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = createTemporaryDirectory();
 
 let files = 0;
 

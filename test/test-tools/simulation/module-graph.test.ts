@@ -3,18 +3,17 @@
  * process.
  */
 import { createHash, createHmac } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { builtinModules } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../src/base/world.ts';
 import { ModuleGraph } from '../../../src/test-tools/simulation/module-graph.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const here = fileURLToPath(import.meta.url);
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-graph-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = createTemporaryDirectory();
 
 let files = 0;
 /** Runs a module's source in a simulated process and returns its exports. */

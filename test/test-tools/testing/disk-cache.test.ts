@@ -1,19 +1,18 @@
 /** The bytecode cache must never change what a script does, whatever is on the disk. */
 import assert from 'node:assert';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { DiskCache } from '../../../src/test-tools/testing/disk-cache.ts';
 import { parse } from '../../../src/vm/fengari/parser.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { readPrograms } from '../../vm/program.ts';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-disk-cache-'));
+  directory = createTemporaryDirectory();
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Each call simulates a new process. */
 const newCache = (build = 'build'): DiskCache => new DiskCache(directory, build);

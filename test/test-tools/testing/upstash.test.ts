@@ -1,6 +1,5 @@
 /** The Upstash SDK under the test setup files and `tidelock/register`. A stand-in records what would leave the process. */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from '@upstash/redis';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
@@ -8,6 +7,7 @@ import { usesUpstash } from '../../../src/embedded/upstash/environment.ts';
 import { Servers } from '../../../src/test-tools/testing/servers.ts';
 import { getTestEngine, setUpTestServer } from '../../../src/test-tools/testing/setup.ts';
 import { registerUpstash } from '../../../src/test-tools/testing/upstash.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 
 const realFetch = fetch;
@@ -77,8 +77,7 @@ it('an Upstash subscriber receives messages until it unsubscribes, and requests 
 });
 
 it('detects that a project uses Upstash only if it has the SDK or the environment variables', () => {
-  const project = mkdtempSync(join(tmpdir(), 'tidelock-project-'));
-  onTestFinished(() => rmSync(project, { recursive: true }));
+  const project = createTemporaryDirectory();
   expect([usesUpstash({}, project), usesUpstash({ KV_REST_API_URL: 'x' }, project)]).toEqual([false, true]);
   mkdirSync(join(project, 'node_modules/@vercel/kv'), { recursive: true });
   expect(usesUpstash({}, join(project, 'packages/app'))).toBe(true);

@@ -1,7 +1,6 @@
 /** Compares our line hook's events with those of lua5.1's debug.sethook. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -10,6 +9,7 @@ import { setHook } from '../../../src/vm/trace/hook.ts';
 import { quickOrFull, sampleCases } from '../../support/effort.ts';
 import { hasLua51 } from '../../support/installed.ts';
 import { SEED } from '../../support/seed.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { luaProgram } from '../fuzz/lua/program.ts';
 import { makeVm } from '../library.ts';
 import { chunkName, type Program, readPrograms } from '../program.ts';
@@ -147,26 +147,22 @@ describe.skipIf(!hasLua51)('a line hook', () => {
   );
 
   it(`reports the same lines as in lua5.1 for generated programs (SEED=${SEED})`, () => {
-    const directory = mkdtempSync(join(tmpdir(), 'tidelock-lines-'));
+    const directory = createTemporaryDirectory();
     const path = join(directory, 'generated.lua');
     const program = { name: 'generated.lua', path, expected: '', worlds: [] };
     // Define the same functions as in lua5.1, because a tail call of a builtin is followed by a different line event.
     const prelude = `${PRELUDE} local function watch() end ${COROUTINES}`;
-    try {
-      fc.assert(
-        fc.property(luaProgram, (generated) => {
-          // Stay below the limit of 200 nested C calls, whose exact value depends on the host's stack.
-          const source = generated.source.replace('left = {}, 300', 'left = {}, 100');
-          writeFileSync(path, source, 'latin1');
-          const stock = linesOfRealLua({ ...program, source }, PRELUDE);
-          const { events } = linesOf({ ...program, source }, 'plain', prelude);
-          expect(firstDifference(events, stock)).toBeUndefined();
-          expect(linesOf({ ...program, source }, 'slices', prelude).events).toBe(events);
-        }),
-        { seed: Number(SEED), numRuns: quickOrFull(8, 30) },
-      );
-    } finally {
-      rmSync(directory, { recursive: true });
-    }
+    fc.assert(
+      fc.property(luaProgram, (generated) => {
+        // Stay below the limit of 200 nested C calls, whose exact value depends on the host's stack.
+        const source = generated.source.replace('left = {}, 300', 'left = {}, 100');
+        writeFileSync(path, source, 'latin1');
+        const stock = linesOfRealLua({ ...program, source }, PRELUDE);
+        const { events } = linesOf({ ...program, source }, 'plain', prelude);
+        expect(firstDifference(events, stock)).toBeUndefined();
+        expect(linesOf({ ...program, source }, 'slices', prelude).events).toBe(events);
+      }),
+      { seed: Number(SEED), numRuns: quickOrFull(8, 30) },
+    );
   });
 });

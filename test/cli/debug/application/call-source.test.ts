@@ -1,14 +1,13 @@
 /** Finds the names under which a program's files define the scripts that it sends. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { type CallSource, CallSources } from '../../../../src/cli/debug/application/call-source.ts';
 import type { ForwardedCall } from '../../../../src/embedded/engine/script/forwarded-call.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-source-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTemporaryDirectory();
 
 const TIME = "local now = redis.call('TIME')[1]";
 

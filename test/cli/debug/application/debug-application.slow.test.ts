@@ -1,10 +1,10 @@
 /** `tidelock debug npm test`: a small project whose tests call scripts, in two test runners and over a server. */
 import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { encodeMessage } from '../../../../src/cli/debug/dap/message-stream.ts';
 import {
   buildCommandLine,
@@ -12,8 +12,9 @@ import {
   captureOutput,
   type RunningProcess,
 } from '../../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-shop-'));
+const directory = createTemporaryDirectory();
 let tidelock: CommandLine;
 
 /** The timeout of the project's tests and clients. It is long enough to start an engine on a busy machine. */
@@ -83,9 +84,6 @@ test('takes', async () => {
 });
 `,
   );
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true });
 });
 
 const VITEST = ['node_modules/.bin/vitest', 'run', '--reporter', 'tap', '--config', 'none.mjs'];

@@ -1,10 +1,10 @@
 /** An editor's debugging session, through the messages of the Debug Adapter Protocol. */
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Adapter } from '../../../../src/cli/debug/dap/adapter.ts';
 import { canCreateLinks } from '../../../support/platform.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const SCRIPT = `local wanted = tonumber(ARGV[1])
 local list = {1, {a = 'b'}}
@@ -25,10 +25,9 @@ interface Message {
   readonly body?: Record<string, unknown>;
 }
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-dap-'));
+const directory = createTemporaryDirectory();
 const program = join(directory, 'reserve.lua');
 writeFileSync(program, SCRIPT);
-afterAll(() => rmSync(directory, { recursive: true }));
 
 let adapter: Adapter;
 let sent: Message[];

@@ -1,12 +1,12 @@
 /** The adapter as an editor starts it: as a process, or on a port. */
 import { fork } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { encodeMessage, MessageReader } from '../../../../src/cli/debug/dap/message-stream.ts';
 import { buildCommandLine, type CommandLine, captureOutput } from '../../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const requests = ['initialize', 'disconnect'].map((command, i) => ({ seq: i + 1, type: 'request', command }));
 const INPUT = requests.map(encodeMessage).join('');
@@ -35,14 +35,13 @@ it('answers Debug Adapter Protocol requests when started with child_process.fork
 });
 
 it('pauses a running script when the editor sends a pause request', async () => {
-  const program = join(mkdtempSync(join(tmpdir(), 'tidelock-pause-')), 'loop.lua');
+  const program = join(createTemporaryDirectory(), 'loop.lua');
   writeFileSync(program, 'while true do end');
   const input = [{ command: 'launch', arguments: { program } }, 'configurationDone', 'pause', 'disconnect']
     .map((each) => (typeof each === 'string' ? { command: each } : each))
     .map((each, i) => encodeMessage({ seq: i + 1, type: 'request', ...each }))
     .join('');
   const messages = new MessageReader().read(await tidelock.start(['debug', '--dap'], input).stdoutBytes());
-  rmSync(dirname(program), { recursive: true });
   expect(messages).toContainEqual(
     expect.objectContaining({ event: 'stopped', body: expect.objectContaining({ reason: 'pause' }) }),
   );

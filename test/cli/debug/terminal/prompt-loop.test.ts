@@ -1,9 +1,8 @@
 /** The commands of `tidelock debug`, typed into a pipe. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { COMMANDS } from '../../../../src/cli/debug/terminal/commands.ts';
 import { LineReader } from '../../../../src/cli/debug/terminal/line-reader.ts';
@@ -13,6 +12,7 @@ import { openDebugger } from '../../../../src/embedded/engine/debug/open-debugge
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { readExpanded } from '../../../../src/embedded/scripting/include/expand.ts';
 import { readNamedScript } from '../../../../src/script-tools/project/named-script.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const SCRIPT = `local stock = tonumber(redis.call('GET', KEYS[1]))
 if stock < tonumber(ARGV[1]) then
@@ -177,8 +177,7 @@ it('interrupts a running script on Ctrl-C, and exits on the next Ctrl-C', async 
 });
 
 it('lists a line that only interpolates a script fragment', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'tidelock-listing-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = createTemporaryDirectory();
   const file = join(directory, 'a.ts');
   writeFileSync(file, `const A = \`local a\n\${B}\nreturn redis.call(b)\`;\n\n\nconst B = 'local b';`);
   const whole = await readNamedScript(file);

@@ -1,9 +1,7 @@
 /** Tests of hash field expiry, written from the public documentation of Redis 7.4 and 8. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { Engine } from '../../../../src/index.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const START_MS = 1_800_000_000_000;
 
@@ -177,22 +175,18 @@ describe('hash field expiry', () => {
   });
 
   it.each([false, true])('field TTLs survive a restart (appendonly: %s)', async (appendonly) => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-fields-'));
-    try {
-      const open = () => Engine.open({ dir, appendonly });
-      const first = await open();
-      for (let i = 0; i < 2000; i++) first.call('HSET', 'large', `f${i}`, i);
-      replies(first, 'HEXPIREAT large 9999999999 FIELDS 1 f7 | HSETEX h EX 1000 FIELDS 1 a 1 | HSET h b 2');
-      await first.close();
-      const second = await open();
-      expect(replies(second, 'HLEN large | HEXPIRETIME large FIELDS 2 f7 f8 | HGETALL h')).toEqual([
-        2000,
-        [9_999_999_999, -1],
-        { a: '1', b: '2' },
-      ]);
-      await second.close();
-    } finally {
-      rmSync(dir, { recursive: true, force: true });
-    }
+    const dir = createTemporaryDirectory();
+    const open = () => Engine.open({ dir, appendonly });
+    const first = await open();
+    for (let i = 0; i < 2000; i++) first.call('HSET', 'large', `f${i}`, i);
+    replies(first, 'HEXPIREAT large 9999999999 FIELDS 1 f7 | HSETEX h EX 1000 FIELDS 1 a 1 | HSET h b 2');
+    await first.close();
+    const second = await open();
+    expect(replies(second, 'HLEN large | HEXPIRETIME large FIELDS 2 f7 f8 | HGETALL h')).toEqual([
+      2000,
+      [9_999_999_999, -1],
+      { a: '1', b: '2' },
+    ]);
+    await second.close();
   });
 });

@@ -2,9 +2,6 @@
  * Tests that a bug in a command only causes an error reply: the server keeps running, and its copies of the data stay
  * consistent.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { ErrorReply } from '../../../../src/base/reply.ts';
@@ -14,6 +11,7 @@ import type { Serializer } from '../../../../src/embedded/core/port/serializer.t
 import type { Handler } from '../../../../src/embedded/core/run/handler.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { infoOf, startPair } from '../../../support/replication/engines.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 import { RawConnection } from '../../../support/wire/raw-connection.ts';
 
@@ -57,8 +55,7 @@ it.each([
 ])(
   'if %s throws an internal error midway, its partial writes reach the AOF and the replica: %j',
   async (name, requests) => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-bug-'));
-    onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+    const dir = createTemporaryDirectory();
     const engine = await Engine.open({ dir, appendonly: true, save: '' });
     sabotage(engine, name);
     const { client, port, log } = await connect(engine);
@@ -87,8 +84,7 @@ it.each([
 );
 
 it("the AOF is rewritten, and keeps the write, if a command fails midway and its key can't be serialized", async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-bug-'));
-  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+  const dir = createTemporaryDirectory();
   const engine = await Engine.open({ dir, appendonly: true, save: '' });
   sabotage(engine, 'incr');
   const tooLong = (): never => {
@@ -102,8 +98,7 @@ it("the AOF is rewritten, and keeps the write, if a command fails midway and its
 });
 
 it('a key that a failed command left empty is removed, and the AOF still loads', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-bug-'));
-  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+  const dir = createTemporaryDirectory();
   const engine = await Engine.open({ dir, appendonly: true, save: '' });
   engine.call('MSET', 'n', 1, 'other', 1);
   sabotage(engine, 'incr');
@@ -173,8 +168,7 @@ it('an internal error in a read command becomes an error reply and propagates no
 });
 
 it('an internal error while loading an AOF fails the load instead of skipping the write', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-bug-'));
-  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+  const dir = createTemporaryDirectory();
   const engine = await Engine.open({ dir, appendonly: true, save: '' });
   engine.call('INCR', 'n');
   await engine.close();

@@ -1,16 +1,15 @@
 /** Runs ACL LOAD and ACL SAVE on the same files in redis-server and tidelock. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { createServerFiles } from '../../../../src/cli/serve/server-files.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
 import { REFERENCE_COMPAT } from '../../../support/redis/reference-server.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
-const dir = mkdtempSync(join(tmpdir(), 'tidelock-acl-'));
+const dir = createTemporaryDirectory();
 const path = join(dir, 'users.acl');
-afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 /**
  * Omits two cases: redis-server 7.0.15 crashes on an unterminated selector, and stops replying after one that closes

@@ -1,6 +1,5 @@
 /** Tests `enable-protected-configs`, which controls who may change the snapshot file. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { AccessLevel } from '../../../../src/embedded/core/parameter/config.ts';
@@ -8,11 +7,12 @@ import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
 import { REFERENCE_COMPAT } from '../../../support/redis/reference-server.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 it.skipIf(!oracleAvailable).each<AccessLevel>(['yes', 'no', 'local'])(
   'CONFIG SET dbfilename matches redis-server with enable-protected-configs %s (needs redis-server)',
   async (allowance) => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-protected-'));
+    const dir = createTemporaryDirectory();
     const oracle = await requireOracle(['--enable-protected-configs', allowance]);
     const theirs = await RawConnection.connect(oracle.port);
     const engine = await Engine.open({ dir, compat: REFERENCE_COMPAT });
@@ -25,6 +25,5 @@ it.skipIf(!oracleAvailable).each<AccessLevel>(['yes', 'no', 'local'])(
     expect(existsSync(join(dir, 'other.rdb'))).toBe(allowance !== 'no');
     theirs.close();
     await Promise.all([oracle.stop(), engine.close()]);
-    rmSync(dir, { recursive: true });
   },
 );

@@ -1,7 +1,6 @@
 /** Compares complete SCRIPT DEBUG sessions (the debugger behind redis-cli --ldb) with redis-server. */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
@@ -10,6 +9,7 @@ import { findOnPath } from '../../../support/installed.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
 import { REFERENCE_COMPAT } from '../../../support/redis/reference-server.ts';
 import { type LdbSession, transcribe } from '../../../support/script/ldb-session.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 import { CALLS, CLOSURES, LINES, PROGRAM, STOCK, VALUES } from './ldb-scripts.ts';
 
@@ -346,7 +346,7 @@ describe.skipIf(!oracleAvailable || REFERENCE_COMPAT === 'valkey-9.1')(
     });
 
     it.skipIf(findOnPath('redis-cli') === undefined)('works with redis-cli --ldb', async () => {
-      const directory = mkdtempSync(join(tmpdir(), 'tidelock-ldb-'));
+      const directory = createTemporaryDirectory();
       const script = join(directory, 'buy.lua');
       writeFileSync(script, STOCK);
       const debug = async (target: number, option: string, lines: readonly string[]): Promise<string> => {
@@ -364,7 +364,6 @@ describe.skipIf(!oracleAvailable || REFERENCE_COMPAT === 'valkey-9.1')(
         expect(ours).toContain('Stopped at 2, stop reason = step over');
         expect(ours).toBe(await debug(oracle.port, option, lines));
       }
-      rmSync(directory, { recursive: true });
     });
   },
 );

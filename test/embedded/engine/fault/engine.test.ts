@@ -1,12 +1,11 @@
 /** Tests what faults do to an engine's files, ports, listeners and old masters. table.slow.test.ts covers its clients. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Engine, manualClock, type OpenOptions } from '../../../../src/index.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 function closeAfterTest(engine: Engine): Engine {
   onTestFinished(() => engine.close());
@@ -148,8 +147,7 @@ describe('ports', () => {
 
 describe('an engine with a data directory', () => {
   async function open(options: Omit<OpenOptions, 'dir'>): Promise<{ engine: Engine; dir: string }> {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-fault-'));
-    onTestFinished(() => rmSync(dir, { recursive: true }));
+    const dir = createTemporaryDirectory();
     return { engine: closeAfterTest(await Engine.open({ ...options, dir })), dir };
   }
 
@@ -227,8 +225,7 @@ describe('a failover', () => {
   });
 
   it('keeps the data that the engine has loaded from a file', async () => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-fault-'));
-    onTestFinished(() => rmSync(dir, { recursive: true }));
+    const dir = createTemporaryDirectory();
     const source = new Engine();
     source.call('SET', 'key', 'value');
     await source.save(join(dir, 'dump.rdb'));

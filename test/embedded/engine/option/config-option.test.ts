@@ -1,9 +1,7 @@
 /** Tests the `config` option, which passes server settings to an in-process engine. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 it('the config option applies server settings, and forks inherit them', () => {
   const engine = new Engine({
@@ -21,11 +19,10 @@ it('the config option applies server settings, and forks inherit them', () => {
 });
 
 it('Engine.open accepts the config option', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-config-'));
+  const dir = createTemporaryDirectory();
   const engine = await Engine.open({ dir, appendonly: true, config: { appendfsync: 'always' } });
   expect(engine.call('CONFIG', 'GET', 'appendfsync')).toEqual({ appendfsync: 'always' });
   await engine.close();
-  rmSync(dir, { recursive: true });
 });
 
 it.each([

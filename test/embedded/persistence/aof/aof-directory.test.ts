@@ -1,21 +1,20 @@
 /** Tests an AOF with a custom `appenddirname` and `appendfilename`. */
-import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { checkPath } from '../../../../src/cli/dump/check.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { AofDirectory } from '../../../../src/embedded/persistence/aof/aof-directory.ts';
 import { AofFileError } from '../../../../src/index.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const CONFIG = { appenddirname: 'log', appendfilename: 'redis-6380.aof' };
 
 let dir = '';
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'tidelock-log-name-'));
+  dir = createTemporaryDirectory();
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 async function write(config: Partial<typeof CONFIG>): Promise<void> {
   const engine = await Engine.open({ dir, save: '', appendonly: true, config });

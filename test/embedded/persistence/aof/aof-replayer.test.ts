@@ -1,6 +1,5 @@
 /** An AOF with a command that can't be applied is refused, because loading the rest would lose a write. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
@@ -8,6 +7,7 @@ import { seedEngine } from '../../../../src/cli/data/source.ts';
 import { checkPath } from '../../../../src/cli/dump/check.ts';
 import { AofFileError, Engine, type LoadReport } from '../../../../src/index.ts';
 import { IS_WINDOWS } from '../../../support/platform.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { encodeCommands } from '../../../support/wire/encode-commands.ts';
 
 const FIRST = encodeCommands('SELECT 0', 'SET first 1');
@@ -17,14 +17,13 @@ const SKIP = { config: { 'skip-unsupported-data': true } };
 let dir = '';
 let file = '';
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'tidelock-replay-'));
+  dir = createTemporaryDirectory();
   mkdirSync(join(dir, 'appendonlydir'));
   writeFileSync(
     join(dir, 'appendonlydir/appendonly.aof.manifest'),
     'file appendonly.aof.1.incr.aof seq 1 type i\n',
   );
   file = join(dir, 'appendonlydir/appendonly.aof.1.incr.aof');
-  return () => rmSync(dir, { recursive: true });
 });
 
 const filesIn = (path: string) => readdirSync(path, { recursive: true }).sort();

@@ -1,15 +1,6 @@
 /** With `aof-use-rdb-preamble no`, the AOF base file contains commands, which redis-server can read. */
 import { execFileSync } from 'node:child_process';
-import {
-  appendFileSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
@@ -22,17 +13,17 @@ import { findOnPath } from '../../../support/installed.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
 import { fileCheckerFor, REFERENCE_COMPAT } from '../../../support/redis/reference-server.ts';
 import { SEED } from '../../../support/seed.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 import { everyValue } from '../value/every-value.ts';
 
 let dir = '';
 const engines: Engine[] = [];
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'tidelock-base-'));
+  dir = createTemporaryDirectory();
 });
 afterEach(async () => {
   for (const engine of engines.splice(0)) await engine.close();
-  rmSync(dir, { recursive: true, force: true });
 });
 
 const aofDirectory = (): string => join(dir, 'appendonlydir');

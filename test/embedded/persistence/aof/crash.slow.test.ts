@@ -1,12 +1,10 @@
 /** Tests that a killed server loses no acknowledged writes. `npm run soak -- crash` runs the same test for longer. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { buildCommandLine, type CommandLine } from '../../../support/cli/command-line.ts';
 import { quickOrFull } from '../../../support/effort.ts';
 import { SEED } from '../../../support/seed.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { runCrashLoop } from './crash-loop.ts';
 
 let tidelock: CommandLine;
@@ -20,20 +18,16 @@ it.each([
 ] as const)(
   'loses no acknowledged write with appendfsync %s when killed %i times',
   async (appendfsync, kills) => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-crash-'));
+    const dir = createTemporaryDirectory();
     const world = new ManualWorld({ seed: Number(SEED) });
-    try {
-      const confirmed = await runCrashLoop({
-        tidelock,
-        dir,
-        kills,
-        appendfsync,
-        random: () => world.random(),
-      });
-      expect(confirmed, `seed ${SEED}`).toBeGreaterThan(kills);
-    } finally {
-      rmSync(dir, { recursive: true, force: true });
-    }
+    const confirmed = await runCrashLoop({
+      tidelock,
+      dir,
+      kills,
+      appendfsync,
+      random: () => world.random(),
+    });
+    expect(confirmed, `seed ${SEED}`).toBeGreaterThan(kills);
   },
   120_000,
 );

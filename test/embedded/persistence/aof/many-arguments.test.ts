@@ -1,16 +1,13 @@
 /** Commands that are rewritten for the AOF, with more arguments than fit on the JavaScript stack. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const FIELD_COUNT = 70_000;
 
 it('HSETEX with 70,000 fields succeeds, and is replayed from the AOF', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-arguments-'));
-  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const dir = createTemporaryDirectory();
   await using engine = await Engine.open({ dir, appendonly: true, save: '', clock: 'manual' });
   const client = new Redis((await engine.listen()).port, '127.0.0.1');
   onTestFinished(() => client.disconnect());

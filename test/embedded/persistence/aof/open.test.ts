@@ -1,29 +1,20 @@
 /** Tests a data directory with an AOF: written data is restored, however the engine stopped. */
-import {
-  appendFileSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { Engine, type OpenOptions } from '../../../../src/embedded/engine/engine.ts';
 import { AofFileError } from '../../../../src/index.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 
 let dir = '';
 const engines: Engine[] = [];
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'tidelock-log-'));
+  dir = createTemporaryDirectory();
 });
 afterEach(async () => {
   for (const engine of engines.splice(0)) await engine.close();
-  rmSync(dir, { recursive: true, force: true });
 });
 
 async function open(options: Partial<OpenOptions> = {}): Promise<Engine> {

@@ -1,14 +1,14 @@
 /** A takeover seals the AOF: it records the length of each file in the manifest, and continues in a new one. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { AofDirectory } from '../../../../src/embedded/persistence/aof/aof-directory.ts';
 import { checkAof, repairAof } from '../../../../src/embedded/persistence/aof/check-aof.ts';
 import { type Disk, realDisk } from '../../../../src/embedded/persistence/disk/disk.ts';
 import { lockDirectory } from '../../../../src/embedded/persistence/lock/directory-lock.ts';
 import { PersistenceManager } from '../../../../src/embedded/persistence/persistence-manager.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { encodeCommands } from '../../../support/wire/encode-commands.ts';
 
 const MANIFEST = 'appendonly.aof.manifest';
@@ -16,8 +16,7 @@ const FIRST = 'appendonly.aof.1.incr.aof';
 const SECOND = 'appendonly.aof.2.incr.aof';
 
 function createDataDirectory(files: Readonly<Record<string, string>>): string {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-seal-'));
-  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const dir = createTemporaryDirectory();
   mkdirSync(join(dir, 'appendonlydir'));
   for (const [name, content] of Object.entries(files))
     writeFileSync(join(dir, 'appendonlydir', name), content);

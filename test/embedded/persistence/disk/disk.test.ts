@@ -1,9 +1,8 @@
 /** Snapshots and the AOF on file systems with other rules than those of Linux, which a patched node:fs simulates. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { runProgram } from '../../../support/program.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const PROGRAM = `
   import fs from 'node:fs';
@@ -53,8 +52,7 @@ it.each([
 ])(
   'data in %s survives restarts on Windows, while a virus scanner or backup tool holds files open',
   async (_, dir) => {
-    const home = mkdtempSync(join(tmpdir(), 'tidelock-windows-'));
-    onTestFinished(() => rmSync(home, { recursive: true }));
+    const home = createTemporaryDirectory();
     const output = await runProgram(`
     import { readdirSync } from 'node:fs';
     import { resolve } from 'node:path';

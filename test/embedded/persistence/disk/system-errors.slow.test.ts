@@ -2,7 +2,6 @@
 import {
   cpSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
@@ -10,14 +9,14 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { quickOrFull } from '../../../support/effort.ts';
 import { IS_WINDOWS } from '../../../support/platform.ts';
 import { SEED } from '../../../support/seed.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { encodeCommands } from '../../../support/wire/encode-commands.ts';
 import { info } from '../aof/simulated-engine.ts';
 import { type FsCall, interceptFs, systemError } from './intercept-fs.ts';
@@ -124,8 +123,7 @@ interface Trial {
 
 /** Runs a scenario once for each of its file system calls, on a fresh copy of its directory. */
 async function forEachCall(scenario: Scenario, createTrial: (dir: string) => Trial): Promise<void> {
-  const home = mkdtempSync(join(tmpdir(), 'tidelock-errors-'));
-  onTestFinished(() => rmSync(home, { recursive: true }));
+  const home = createTemporaryDirectory();
   await scenario.prepare(join(home, 'original'));
   const calls: FsCall[] = [];
   const undisturbed = join(home, 'undisturbed');
@@ -222,8 +220,7 @@ it.skipIf(IS_WINDOWS)(
   "an engine loses no write if some of its paths exceed the system's length limit",
   async () => {
     const maxLength = process.platform === 'darwin' ? 1023 : 4095;
-    const home = realpathSync(mkdtempSync(join(tmpdir(), 'tidelock-long-')));
-    onTestFinished(() => rmSync(home, { recursive: true }));
+    const home = realpathSync(createTemporaryDirectory());
     const scenario = SCENARIOS['turns the AOF off and on'];
     const parent = join(
       home,

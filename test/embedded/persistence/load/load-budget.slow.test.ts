@@ -2,13 +2,13 @@
  * Whatever an engine held, it can load again and receive again with the same heap. Each step runs in a process with
  * little memory, which V8 aborts if its heap fills up.
  */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { sampleCases } from '../../../support/effort.ts';
 import { runProgram } from '../../../support/program.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const HEAP_MB = Number(process.env.TEST_HEAP_MB ?? 48);
 const FILLED_FRACTION = 0.7;
@@ -99,8 +99,7 @@ async function run(source: string, heapMb = HEAP_MB): Promise<unknown> {
 
 describe.each(sampleCases(SHAPES, 1))('%s at 70% of the heap', (_title, write, countCommand) => {
   it('load from a snapshot, an AOF and a master, and cause an error in a smaller heap', async () => {
-    const home = mkdtempSync(join(tmpdir(), 'tidelock-heap-'));
-    onTestFinished(() => rmSync(home, { recursive: true }));
+    const home = createTemporaryDirectory();
     const [dir, replicaDir, backup] = ['data', 'replica', 'backup.rdb'].map((name) =>
       JSON.stringify(join(home, name)),
     );

@@ -1,16 +1,15 @@
 /** Tests that a path that cannot hold data is rejected with the root cause, not with a later symptom. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { IS_WINDOWS } from '../../../support/platform.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 let dir = '';
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'tidelock-folder-'));
+  dir = createTemporaryDirectory();
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 it('the error names a directory that is in the place of the snapshot file', async () => {
   const snapshot = join(dir, 'dump.rdb');

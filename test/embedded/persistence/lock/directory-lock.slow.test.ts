@@ -5,7 +5,6 @@ import { once } from 'node:events';
 import {
   cpSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
@@ -17,13 +16,14 @@ import {
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ManualWorld, RealWorld, type Timer, type TimerOptions } from '../../../../src/base/world.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { DirectoryInUse } from '../../../../src/embedded/persistence/disk/directory-in-use.ts';
 import { lockDirectory } from '../../../../src/embedded/persistence/lock/directory-lock.ts';
 import type { PersistenceManager } from '../../../../src/embedded/persistence/persistence-manager.ts';
 import { runProgram } from '../../../support/program.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 import { interceptFs, systemError } from '../disk/intercept-fs.ts';
 
@@ -33,9 +33,8 @@ const REGISTER = new URL('../../../../build/runner/register.mjs', import.meta.ur
 
 let dir = '';
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'tidelock-lock-'));
+  dir = createTemporaryDirectory();
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 function lockAndCrash(directory: string): void {
   const code = `const { lockDirectory } = await import('${LOCK_MODULE}');

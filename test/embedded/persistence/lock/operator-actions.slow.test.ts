@@ -1,13 +1,13 @@
 /** Things that operators do to a data directory. The same code runs against redis-server and tidelock. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { buildCommandLine } from '../../../support/cli/command-line.ts';
 import { findOnPath } from '../../../support/installed.ts';
 import { freePort, startGuarded } from '../../../support/redis/guarded-server.ts';
 import { WRITE_AOF_BEFORE_REPLY } from '../../../support/redis/oracle.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { RawConnection } from '../../../support/wire/raw-connection.ts';
 
 const PROGRAMS = {
@@ -34,8 +34,7 @@ describe.each(Object.entries(PROGRAMS))('the data directory of %s', (title, prog
   const isMissing = title === 'redis-server' && findOnPath(title) === undefined;
 
   function workspace() {
-    const root = mkdtempSync(join(tmpdir(), 'tidelock-habits-'));
-    onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+    const root = createTemporaryDirectory();
     for (const name of ['data', 'tmp']) mkdirSync(join(root, name));
     const shell = (line: string) => execFileSync('sh', ['-ec', line], { cwd: root });
     async function start(name: string, appendonly: string) {

@@ -1,15 +1,14 @@
 /** Changes a process's user with `setuid()`, which Node 20 disables if it is built with a shared libuv, as on conda-forge. */
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { runProgram } from '../../../support/program.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 it.skipIf(process.getuid?.() !== 0)(
   'the error explains that the directory belongs to another user (needs root)',
   async () => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-other-user-'));
-    onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+    const dir = createTemporaryDirectory();
     chmodSync(dir, 0o555);
     const said = await runProgram(`
     import { Engine } from 'tidelock';

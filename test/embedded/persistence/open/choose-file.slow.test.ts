@@ -5,18 +5,16 @@
 import {
   cpSync,
   existsSync,
-  mkdtempSync,
   readdirSync,
   renameSync,
-  rmSync,
   truncateSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { encodeCommands } from '../../../support/wire/encode-commands.ts';
 import {
   AGREE,
@@ -271,21 +269,17 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-let home = '';
-beforeAll(() => void (home = mkdtempSync(join(tmpdir(), 'tidelock-choose-'))));
-afterAll(() => rmSync(home, { recursive: true }));
-
 describe.skipIf(!oracleAvailable).each(ROWS)(
   'a directory with $title (needs redis-server)',
   ({ prepare, ours, theirs }) => {
     let original = '';
     beforeAll(async () => {
-      original = mkdtempSync(join(home, 'original-'));
+      original = createTemporaryDirectory();
       await prepare(original);
     });
 
     function copy(snapshotAgeSeconds: number): string {
-      const dir = mkdtempSync(join(home, 'copy-'));
+      const dir = createTemporaryDirectory();
       cpSync(original, dir, { recursive: true });
       const time = Date.now() / 1000 - snapshotAgeSeconds;
       if (existsSync(join(dir, SNAPSHOT))) utimesSync(join(dir, SNAPSHOT), time, time);

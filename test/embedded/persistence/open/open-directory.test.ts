@@ -1,19 +1,10 @@
 /** Opening a directory, and turning its AOF on or off, keeps every file whose data wasn't loaded. */
-import {
-  appendFileSync,
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { resolveDataPath } from '../../../../src/cli/data/data-path.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import {
   AOF,
   DIVERGE,
@@ -25,13 +16,9 @@ import {
   tidelock,
 } from './directories.ts';
 
-let home = '';
-beforeAll(() => void (home = mkdtempSync(join(tmpdir(), 'tidelock-choose-'))));
-afterAll(() => rmSync(home, { recursive: true }));
-
 describe('a restored backup', () => {
   async function restoreBackup(): Promise<string> {
-    const dir = mkdtempSync(join(home, 'restored-'));
+    const dir = createTemporaryDirectory();
     await tidelock(dir, true, 'SET k snapshot; SAVE');
     await restoreAfter(join(dir, SNAPSHOT), () => tidelock(dir, true, 'SET k aof; SAVE'));
     return dir;
@@ -70,7 +57,7 @@ describe('a restored backup', () => {
   it.each(DAMAGE)(
     'differs from the snapshot that the manifest names, which never replaces an AOF with %s',
     async (_title, damage) => {
-      const dir = mkdtempSync(join(home, 'named-'));
+      const dir = createTemporaryDirectory();
       await tidelock(dir, true, DIVERGE);
       damage(dir);
       await expect(Engine.open({ dir, appendonly: false })).rejects.toThrow('cannot read');
@@ -117,7 +104,7 @@ describe("files that are set aside don't pile up", () => {
     [SNAPSHOT, true],
     [AOF, false],
   ])('if the same %s is put back before every start', async (name, appendonly) => {
-    const [dir, seed] = [mkdtempSync(join(home, 'pile-')), mkdtempSync(join(home, 'seed-'))];
+    const [dir, seed] = [createTemporaryDirectory(), createTemporaryDirectory()];
     await tidelock(dir, appendonly, 'SET k own; SAVE');
     await tidelock(seed, true, 'SET k seed; SAVE');
     for (let start = 0; start < 3; start++) {
@@ -129,7 +116,7 @@ describe("files that are set aside don't pile up", () => {
   });
 
   it('but one of the same size with other data is kept too', async () => {
-    const dir = mkdtempSync(join(home, 'pile-'));
+    const dir = createTemporaryDirectory();
     await tidelock(dir, true, 'SET k own');
     const contents = ['a', 'b'].map((last) => last.padStart(300_000));
     for (const content of contents) {
@@ -140,7 +127,7 @@ describe("files that are set aside don't pile up", () => {
   });
 
   it('if the AOF is turned on and off again and again', async () => {
-    const dir = mkdtempSync(join(home, 'pile-'));
+    const dir = createTemporaryDirectory();
     for (const appendonly of [true, false, true, false]) await tidelock(dir, appendonly, 'SAVE; INCR k');
     expect(readdirSync(dir)).toEqual([SNAPSHOT, `${SNAPSHOT}.superseded`]);
   });
@@ -155,7 +142,7 @@ describe('turning the AOF off', () => {
       [name, 'the option'],
     ]),
   )("keeps %s in the AOF's directory, with %s", async (name, way) => {
-    const dir = mkdtempSync(join(home, 'off-'));
+    const dir = createTemporaryDirectory();
     await tidelock(dir, true, 'SET k aof');
     mkdirSync(join(dir, AOF, 'notes'));
     writeFileSync(join(dir, AOF, name), 'kept');
@@ -167,7 +154,7 @@ describe('turning the AOF off', () => {
 });
 
 it('turning the AOF on keeps an AOF that was copied into the directory meanwhile', async () => {
-  const [dir, other] = [mkdtempSync(join(home, 'on-')), mkdtempSync(join(home, 'on-'))];
+  const [dir, other] = [createTemporaryDirectory(), createTemporaryDirectory()];
   await tidelock(other, true, 'SET k aof');
   await using engine = await Engine.open({ dir });
   cpSync(join(other, AOF), join(dir, AOF), { recursive: true });

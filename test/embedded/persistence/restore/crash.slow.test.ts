@@ -1,10 +1,10 @@
 /** A restore leaves either the old data or the new, whichever step is the last, and whichever step fails. */
-import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { sampleCases } from '../../../support/effort.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { encodeCommands } from '../../../support/wire/encode-commands.ts';
 import { interceptFs, systemError } from '../disk/intercept-fs.ts';
 import { readTree, readValue, SINGLE_FILE, SNAPSHOT, tidelock } from '../open/directories.ts';
@@ -12,15 +12,14 @@ import { listCrashStates, type Tree, writeTree } from './crash-states.ts';
 
 let home = '';
 beforeAll(async () => {
-  home = mkdtempSync(join(tmpdir(), 'tidelock-restore-'));
+  home = createTemporaryDirectory();
   await tidelock(join(home, 'backup'), true, 'SET k new; SAVE');
 });
-afterAll(() => rmSync(home, { recursive: true }));
 
 const onLog = (): void => {};
 
 function create(tree: Tree = {}): string {
-  const dir = mkdtempSync(join(home, 'data-'));
+  const dir = createTemporaryDirectory();
   writeTree(dir, tree);
   return dir;
 }

@@ -3,7 +3,6 @@ import {
   appendFileSync,
   cpSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -11,14 +10,14 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { resolveDataPath } from '../../../../src/cli/data/data-path.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { IS_WINDOWS } from '../../../support/platform.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { encodeCommands } from '../../../support/wire/encode-commands.ts';
 import { interceptFs, systemError } from '../disk/intercept-fs.ts';
 import { AOF, MANIFEST, readTree, readValue, SINGLE_FILE, SNAPSHOT, tidelock } from '../open/directories.ts';
@@ -32,27 +31,26 @@ let snapshot: Buffer;
 const onLog = (message: string): void => void log.push(message);
 
 beforeAll(async () => {
-  home = mkdtempSync(join(tmpdir(), 'tidelock-restore-'));
+  home = createTemporaryDirectory();
   await tidelock(join(home, 'current'), true, 'SET k stale; SAVE; SET k old; SET other 1');
   await tidelock(join(home, 'backup'), true, 'SET k stale; SAVE; SET k new');
   await tidelock(join(home, 'snapshot'), false, 'SET k new; SAVE');
   snapshot = readFileSync(join(home, 'snapshot', SNAPSHOT));
 });
-afterAll(() => rmSync(home, { recursive: true }));
 beforeEach(() => {
   dir = copy(join(home, 'current'));
   log = [];
 });
 
 function copy(original: string, change: (path: string) => void = () => {}): string {
-  const path = mkdtempSync(join(home, 'copy-'));
+  const path = createTemporaryDirectory();
   cpSync(original, path, { recursive: true });
   change(path);
   return path;
 }
 
 function createFile(name: string, ...contents: readonly (Buffer | string)[]): string {
-  const path = join(mkdtempSync(join(home, 'file-')), name);
+  const path = join(createTemporaryDirectory(), name);
   for (const content of contents) appendFileSync(path, content);
   return path;
 }
@@ -191,7 +189,7 @@ describe('a restore changes nothing', () => {
         createFile('backup.gz', gzipSync(Buffer.concat([snapshot, Buffer.from(encodeCommands('DEL k'))]))),
       /decompress it/,
     ],
-    ['is an empty directory', () => mkdtempSync(join(home, 'empty-')), /neither dump\.rdb nor an AOF/],
+    ['is an empty directory', () => createTemporaryDirectory(), /neither dump\.rdb nor an AOF/],
     ['is one part of an AOF', () => join(home, 'backup', INCREMENTAL_FILE), /only one part/],
     ['lacks a part', changeBackup((path) => rmSync(join(path, INCREMENTAL_FILE))), /it is missing/],
     [

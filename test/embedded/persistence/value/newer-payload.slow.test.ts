@@ -1,13 +1,11 @@
 /** Compares the handling of DUMP payloads with every installed server, in the details where their versions differ. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection, REDIS_8_8 } from '../../../support/commands/differential.ts';
 import { NEWER_SERVERS, type NewerServer, VALKEY_9 } from '../../../support/redis/newer-server.ts';
 import { isInstalled, RawConnection, requireOracle, type ServerName } from '../../../support/redis/oracle.ts';
 import { infoOf } from '../../../support/replication/engines.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 
 const SERVERS: readonly NewerServer[] = [
@@ -84,8 +82,7 @@ describe.skipIf(!isInstalled(REDIS_8_8.server))(
     it.each([{}, { compat: 'redis-7.0' }, { compat: 'valkey-9.1' }] as const)(
       'is applied by a replica with the options %j, and again from its AOF',
       async (options) => {
-        const dir = mkdtempSync(join(tmpdir(), 'tidelock-payload-'));
-        onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+        const dir = createTemporaryDirectory();
         const { client, port } = await start(REDIS_8_8.server);
         const replica = await Engine.open({ ...options, dir, appendonly: true });
         await follow(replica, port);

@@ -1,10 +1,10 @@
 /** Tests that engines write files and payloads in the RDB version of the server that they emulate. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import type { CompatServer } from '../../../../src/embedded/compat/compat.ts';
 import { CommandError, Engine } from '../../../../src/index.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const TIME = 32_503_680_000_000;
 
@@ -31,8 +31,7 @@ it.each<[CompatServer, string]>([
 ])(
   'with compat %s, files have the header %s, and other engines can read the snapshot and AOF',
   async (compat, word) => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-dialect-'));
-    onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+    const dir = createTemporaryDirectory();
     const engine = await Engine.open({ dir, compat, save: '' });
     fill(engine);
     engine.call('SAVE');

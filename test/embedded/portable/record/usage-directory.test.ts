@@ -1,17 +1,16 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-uses-'));
+  directory = createTemporaryDirectory();
   process.env.TIDELOCK_PORTABLE = directory;
 });
 afterEach(() => {
   delete process.env.TIDELOCK_PORTABLE;
-  rmSync(directory, { recursive: true });
 });
 
 it('writes which commands and keys each script used, from all engines, to the directory in the next event loop turn', async () => {

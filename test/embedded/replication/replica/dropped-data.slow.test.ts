@@ -1,19 +1,18 @@
 /** A replica whose heap has no room for two datasets drops the old one during a full sync, but keeps its files. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MemoryBudget, processMemoryBudget } from '../../../../src/base/memory/free-memory.ts';
 import { Engine, type OpenOptions } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
 import { infoOf, replicationOf } from '../../../support/replication/engines.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 
 let dir = '';
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'tidelock-dropped-'));
-  return () => rmSync(dir, { recursive: true });
+  dir = createTemporaryDirectory();
 });
 
 /** Makes the next reservation of memory fail, as it does when the old data fills the heap. */

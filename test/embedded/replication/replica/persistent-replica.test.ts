@@ -1,10 +1,8 @@
 /** Tests that a replica with a data directory persists its master's data. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { infoOf, replicationOf } from '../../../support/replication/engines.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 
 it.each([
@@ -14,8 +12,7 @@ it.each([
 ])(
   "a replica with a data directory has its master's data after a restart: %s",
   async (_title, appendonly, usesSocket) => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-replica-'));
-    onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+    const dir = createTemporaryDirectory();
     const master = new Engine();
     onTestFinished(() => master.close());
     const { port } = await master.listen();

@@ -1,6 +1,5 @@
 /** An engine as the replica of a redis-server. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { setParameters } from '../../../../src/embedded/engine/option/config-option.ts';
@@ -9,6 +8,7 @@ import { freePort } from '../../../support/redis/guarded-server.ts';
 import { oracleAvailable, RawConnection } from '../../../support/redis/oracle.ts';
 import { fieldsOf, infoOf } from '../../../support/replication/engines.ts';
 import { startEngine, startRedis, waitUntilInSync } from '../../../support/replication/servers.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 
 /** redis-server does not count the lines before the data, and a PING may be in flight. */
@@ -16,8 +16,7 @@ const LONGEST_HANDSHAKE = 500;
 
 /** Writes the test certificate to files. */
 function certificateFiles(): readonly string[] {
-  const dir = mkdtempSync(join(tmpdir(), 'tidelock-tls-'));
-  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+  const dir = createTemporaryDirectory();
   const [certificate, key] = [join(dir, 'cert.pem'), join(dir, 'key.pem')];
   writeFileSync(certificate, CERTIFICATE);
   writeFileSync(key, PRIVATE_KEY);

@@ -1,21 +1,20 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { luaScriptRunner } from '../../../../src/embedded/engine/script/lua-script-runner.ts';
 import { ScriptCounter } from '../../../../src/embedded/scripting/coverage/script-counter.ts';
 import type { ScriptCoverage } from '../../../../src/embedded/scripting/coverage/script-coverage.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-folder-'));
+  directory = createTemporaryDirectory();
   process.env.TIDELOCK_COVERAGE = directory;
 });
 afterEach(() => {
   delete process.env.TIDELOCK_COVERAGE;
-  rmSync(directory, { recursive: true });
 });
 
 const turn = (): Promise<unknown> => new Promise((resolve) => setImmediate(() => setImmediate(resolve)));

@@ -1,14 +1,13 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { ResultDirectory } from '../../../../src/embedded/scripting/coverage/result-directory.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 let path: string;
 beforeEach(() => {
-  path = mkdtempSync(join(tmpdir(), 'tidelock-results-'));
+  path = createTemporaryDirectory();
 });
-afterEach(() => rmSync(path, { recursive: true, force: true }));
 
 it("ResultDirectory.write() overwrites its own earlier file of the same name, but not another writer's", () => {
   const directory = new ResultDirectory(path);

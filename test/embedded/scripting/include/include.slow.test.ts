@@ -1,11 +1,11 @@
 /** Tests how the CLI commands that run scripts handle scripts that span several files. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { buildCommandLine, type CommandLine } from '../../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-whole-'));
+const directory = createTemporaryDirectory();
 const at = (name: string): string => join(directory, name);
 const FILES: Readonly<Record<string, string>> = {
   'main.lua': `--- @include "parts/size"
@@ -32,9 +32,6 @@ beforeAll(async () => {
   mkdirSync(at('parts'));
   for (const [name, text] of Object.entries(FILES)) writeFileSync(at(name), text);
   tidelock = await buildCommandLine();
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true });
 });
 
 it.concurrent('eval runs a script with includes, and maps an error to its file and line', async () => {

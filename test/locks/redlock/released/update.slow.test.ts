@@ -2,16 +2,14 @@
  * This version and released versions on the same servers, as during a rolling deployment: their locks exclude each
  * other, fencing tokens keep increasing, and no client suspects a restart.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import DropIn, { Lock as DropInLock } from '../../../../src/node-redlock.ts';
 import { type Lock, type LockClient, Redlock, type RedlockOptions } from '../../../../src/redlock.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import { startServers } from '../../../support/redis/redis-process.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 import { RELEASES } from './index.ts';
 
@@ -174,8 +172,7 @@ it.each([
 ] as const)(
   'version 0.3 can use waitForDisk on an engine of this version with compat %s and appendfsync %s',
   async (compat, policy) => {
-    const dir = mkdtempSync(join(tmpdir(), 'tidelock-release-'));
-    onTestFinished(() => rmSync(dir, { recursive: true }));
+    const dir = createTemporaryDirectory();
     await using engine = await Engine.open({ dir, compat, appendonly: true });
     engine.call('CONFIG', 'SET', 'appendfsync', policy);
     const locks = new RELEASES['0.3.0'].Redlock([engine], { waitForDisk: true, instanceTimeoutMs: 30_000 });

@@ -2,10 +2,9 @@
  * Tests the extension without VS Code, using minimal fakes of its API. The language server and the debugger that the
  * extension starts have their own tests with real clients.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type { DebugConfiguration, DebugConfigurationProvider, Memento } from 'vscode';
 import { readReport, registerCoverage } from '../../../../src/script-tools/editor/vscode/coverage.ts';
 import { findTidelockCli } from '../../../../src/script-tools/editor/vscode/installed-tidelock.ts';
@@ -20,12 +19,12 @@ import {
   registerDebugger,
 } from '../../../../src/script-tools/editor/vscode/script-run.ts';
 import type { VsCodeApi } from '../../../../src/script-tools/editor/vscode/vscode-api.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-extension-'));
+  directory = createTemporaryDirectory();
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 function write(name: string, text: string): string {
   const path = join(directory, name);

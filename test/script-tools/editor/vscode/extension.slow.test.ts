@@ -1,12 +1,12 @@
 /** Tests the packaged extension: a single bundle that depends only on `vscode`, and a manifest that matches it. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { buildExtension } from '../../../../build/extension.ts';
 import { hasSubcommand } from '../../../../src/script-tools/editor/vscode/installed-tidelock.ts';
 import { buildCommandLine } from '../../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 /** A stub of the `vscode` module that records registered commands. Each member works as both a class and a function. */
 const VSCODE_STUB = `
@@ -28,10 +28,9 @@ console.log(JSON.stringify(require('vscode').noted));`;
 
 let directory: string;
 beforeAll(async () => {
-  directory = join(mkdtempSync(join(tmpdir(), 'tidelock-vsix-')), 'extension');
+  directory = join(createTemporaryDirectory(), 'extension');
   await buildExtension(directory);
 });
-afterAll(() => rmSync(join(directory, '..'), { recursive: true, force: true }));
 
 it('detects whether the installed tidelock supports a subcommand', async () => {
   const command = await buildCommandLine();

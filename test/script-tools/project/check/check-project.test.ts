@@ -1,12 +1,11 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { lintProject } from '../../../../src/lint.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 function makeProject(files: Readonly<Record<string, string>>): string {
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'tidelock-lint-'))).replaceAll('\\', '/');
-  onTestFinished(() => rmSync(root, { recursive: true }));
+  const root = realpathSync(createTemporaryDirectory()).replaceAll('\\', '/');
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), text);

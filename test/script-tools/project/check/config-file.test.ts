@@ -1,14 +1,13 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import type { LintOptions } from '../../../../src/script-tools/lint/lint.ts';
 import { Linters } from '../../../../src/script-tools/project/check/config-file.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-configuration-'));
+const directory = createTemporaryDirectory();
 mkdirSync(join(directory, 'src/queue'), { recursive: true });
-afterAll(() => rmSync(directory, { recursive: true }));
 const write = (text: string): void => writeFileSync(join(directory, 'tidelock.lint.json'), text);
 
 /** Returns the diagnostics for a script at this path. */

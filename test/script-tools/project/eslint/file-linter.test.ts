@@ -1,15 +1,14 @@
 /** Tests the ESLint plugin's messages. test/package runs the plugin in the real ESLint. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { FileLinter } from '../../../../src/script-tools/project/eslint/file-linter.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'tidelock-eslint-'));
+  directory = createTemporaryDirectory();
   writeFileSync(join(directory, 'package.json'), '{}');
-  return () => rmSync(directory, { recursive: true });
 });
 
 const messages = (linter: FileLinter, name: string, text: string): readonly string[] =>

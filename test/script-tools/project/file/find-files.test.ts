@@ -1,5 +1,4 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import {
@@ -8,8 +7,9 @@ import {
   JAVASCRIPT_FILES,
 } from '../../../../src/script-tools/project/file/find-files.ts';
 import { canCreateLinks } from '../../../support/platform.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'tidelock-find-files-'));
+const root = createTemporaryDirectory();
 const FILES = [
   'a.lua',
   'lua/a.lua',
@@ -29,7 +29,6 @@ if (canCreateLinks()) symlinkSync('..', join(root, 'lua/up'));
 chmodSync(join(root, 'closed'), 0);
 afterAll(() => {
   chmodSync(join(root, 'closed'), 0o700);
-  rmSync(root, { recursive: true });
 });
 
 it.each([

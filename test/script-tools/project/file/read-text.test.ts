@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { bytes, fromText } from '../../../../src/base/bytes.ts';
 import { decodeText, readText } from '../../../../src/script-tools/project/file/read-text.ts';
 import { codePoint } from '../../../support/code-point.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const TEXT = "return 'é \u{1f512}'\r\n";
 const utf16 = (text: string, { swapped = false } = {}): Buffer => {
@@ -13,8 +13,7 @@ const utf16 = (text: string, { swapped = false } = {}): Buffer => {
   return swapped ? encoded.swap16() : encoded;
 };
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-text-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTemporaryDirectory();
 
 describe('reading a text file', () => {
   it.each([

@@ -1,17 +1,16 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import {
   findScriptPackages,
   readPackageNameAndVersion,
 } from '../../../../src/script-tools/project/origin/installed-package.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 let root: string;
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'tidelock-packages-'));
+  root = createTemporaryDirectory();
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 function install(name: string, program: string, manifest: object = { keywords: ['redis'] }): void {
   const directory = join(root, 'node_modules', name);

@@ -1,6 +1,5 @@
 /** Tests the HTML report in headless Chromium: opened from disk, in both themes, and navigated by keyboard. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
@@ -11,9 +10,10 @@ import { renderPage } from '../../../../src/test-tools/lab/picture/page.ts';
 import { chromiumPath } from '../../../support/installed.ts';
 import { launchChromium } from '../../../support/lab/browser.ts';
 import { createLongHistory, createTwoHoldersHistory } from '../../../support/lab/history-example.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 describe.skipIf(chromiumPath === undefined)('the HTML report in a browser (needs chromium)', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'tidelock-picture-'));
+  const directory = createTemporaryDirectory();
   const problems: string[] = [];
   let browser: Browser;
   let page: Page;
@@ -29,7 +29,6 @@ describe.skipIf(chromiumPath === undefined)('the HTML report in a browser (needs
   });
   afterAll(async () => {
     await browser.close();
-    rmSync(directory, { recursive: true });
   });
 
   const open = async (history: History): Promise<void> => {

@@ -1,17 +1,16 @@
 /** Runs of misbehaving libraries: each run stops within its limit, and the history records the problem. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { ClientAdapter, LockLibrary } from '../../../../src/test-tools/lab/adapter/adapter.ts';
 import { judge } from '../../../../src/test-tools/lab/check/check-run.ts';
 import { EnginePool } from '../../../../src/test-tools/lab/instance/engine-pool.ts';
 import { planOf } from '../../../../src/test-tools/lab/run/plan.ts';
 import { run } from '../../../../src/test-tools/lab/run/run.ts';
 import type { CompiledFiles } from '../../../../src/test-tools/simulation/module-graph.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-guest-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = createTemporaryDirectory();
 const pool = new EnginePool();
 const compiled: CompiledFiles = new Map();
 let files = 0;

@@ -3,21 +3,20 @@
  * hooks are mostly disabled.
  */
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { createClocks, Machine } from '../../../../src/test-tools/lab/world/machine.ts';
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
 import { watchForRealTime } from '../../../../src/test-tools/lab/world/real-time-watch.ts';
 import { runTimeline } from '../../../../src/test-tools/lab/world/run-timeline.ts';
 import { Timeline } from '../../../../src/test-tools/lab/world/timeline.ts';
 import { ModuleGraph } from '../../../../src/test-tools/simulation/module-graph.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const here = fileURLToPath(import.meta.url);
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-context-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = createTemporaryDirectory();
 
 /** Runs a module in its own simulated process for one second, and returns its exports. */
 async function run(body: string): Promise<unknown> {

@@ -1,23 +1,22 @@
 /** A search that can't see all of the callers' I/O is never complete. */
 import { AsyncResource } from 'node:async_hooks';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Redis } from 'ioredis';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { explore } from '../../../../src/race.ts';
 import { warningOf } from '../../../support/race/warning.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const require = createRequire(import.meta.url);
 let project = '';
-beforeEach(() => void (project = mkdtempSync(join(tmpdir(), 'tidelock-driver-'))));
+beforeEach(() => void (project = createTemporaryDirectory()));
 afterEach(() => {
   vi.restoreAllMocks();
   for (const file of Object.keys(require.cache))
     if (file.includes('tidelock-driver-')) delete require.cache[file];
-  rmSync(project, { recursive: true });
 });
 
 function install(file: string, source: string): string {

@@ -1,9 +1,8 @@
 /** Tests that a truncated AOF yields a prefix of whole groups, and that a corrupt one is rejected. */
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../../../src/base/bytes.ts';
 import type { Effect } from '../../../../../src/embedded/core/command/effect.ts';
 import { type CommandGroup, readAofFile } from '../../../../../src/embedded/persistence/aof/file/aof-file.ts';
@@ -15,10 +14,10 @@ import {
 import { checksumOf } from '../../../../../src/embedded/persistence/aof/file/checksum.ts';
 import { CommandReader } from '../../../../../src/embedded/persistence/aof/file/command-reader.ts';
 import { runProcedureSync } from '../../../../../src/embedded/persistence/disk/disk-operation.ts';
+import { createTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 
-const dir = mkdtempSync(join(tmpdir(), 'tidelock-damage-'));
+const dir = createTemporaryDirectory();
 const path = join(dir, 'log.aof');
-afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 const effect = (...argv: string[]): Effect => ({ db: 0, argv: argv.map(bytes) });
 const GROUPS: readonly (readonly Effect[])[] = [

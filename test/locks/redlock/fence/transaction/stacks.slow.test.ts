@@ -1,7 +1,5 @@
 /** The transaction fence on PostgreSQL, MariaDB and SQLite, with the manual's setup for each driver and ORM. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
@@ -10,6 +8,7 @@ import { type Lock, Redlock, StaleToken, transactionFence } from '../../../../..
 import { ROOT } from '../../../../support/project-files.ts';
 import { isInstalled, loadDriver, startMariaDb } from '../../../../support/race/other-databases.ts';
 import { hasPostgres, startPostgres } from '../../../../support/race/postgres.ts';
+import { createTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 import { captureWarnings } from '../../../../support/warnings.ts';
 import { type Database, type Glue, TABLES, tryEveryPause } from './pauses.ts';
 import { STACKS, type Stack, StackProject, sampleAfter } from './stacks.ts';
@@ -134,7 +133,7 @@ describe.runIf(hasPostgres && isInstalled('prisma', 'mariadbd'))("the manual's s
     servers = { postgres: await openPostgres(), mysql: await openMariaDb() };
     for (const server of Object.values(servers)) for (const sql of TABLES) await server.select(sql);
     await servers.mysql.select(`${TABLES[0]?.replace('tidelock_fences', 'myisam')} ENGINE = MyISAM`);
-    root = mkdtempSync(join(tmpdir(), 'tidelock-stacks-'));
+    root = createTemporaryDirectory();
     project = new StackProject(root, {
       postgres: servers.postgres.config,
       mysql: servers.mysql.config,
@@ -143,7 +142,6 @@ describe.runIf(hasPostgres && isInstalled('prisma', 'mariadbd'))("the manual's s
   });
   afterAll(async () => {
     for (const server of Object.values(servers)) await server.close();
-    rmSync(root, { recursive: true });
   });
 
   it("compiles against each library's types", () => {

@@ -1,15 +1,14 @@
 /** Each source file builds a script from constants. The expected string is the script that it would send. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are programs in strings
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { readEmbeddedScripts } from '../../../../../src/script-tools/project/embedded/read-source-files.ts';
 import { SourceModules } from '../../../../../src/script-tools/project/embedded/source/source-file.ts';
 import { canCreateLinks } from '../../../../support/platform.ts';
+import { createTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-programs-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTemporaryDirectory();
 
 /** Returns the scripts extracted from a source file. */
 function extractScripts(source: string, others: Readonly<Record<string, string>> = {}): readonly string[] {
