@@ -98,7 +98,10 @@ describe('on an engine', () => {
     const engine = openEngine();
     const fence = await enter(engine);
     const compiled = await outcomeOf(() => engine.call('SCRIPT', 'LOAD', source) && undefined);
-    const stale = { error: 'the fencing token 6 is stale for a: a later holder has entered with 7' };
+    const stale = {
+      error:
+        'the fencing token 6 is stale for a: a later holder has entered with 7. This call wrote nothing, but earlier writes are not undone',
+    };
     expect(await outcomeOf(() => fence.eval({ ...LOCK, token: 6 }, source, ['k']))).toEqual(
       'error' in Object(compiled) ? compiled : stale,
     );
