@@ -8,20 +8,27 @@ import { mapOutcomeValues, type Outcome } from './outcome.ts';
 const TOKEN = '<token>';
 const isMark = (text: string | undefined): boolean => text === TOKEN || text === `"${TOKEN}"`;
 
-export function maskFencingTokens(outcome: Outcome, { tokens }: GrantedLocks): Outcome {
+export function maskFencingTokens(outcome: Outcome, { tokens, fenceKeys }: GrantedLocks): Outcome {
   if (tokens.size === 0) return outcome;
   const masked = mapOutcomeValues(outcome, (text) =>
     text.replace(/\d{12,}/g, (number) => (tokens.has(number) ? TOKEN : number)),
   );
-  const data = [...masked.data].flatMap(([name, value]) => {
+  const data = [...masked.data].filter(([name]) => !fenceKeys.has(name.slice(name.indexOf(' ') + 1)));
+  return { ...masked, data: new Map(data), rowChanges: removeRowMarks(masked.rowChanges) };
+}
+
+/** Removes the keys and hash fields that contain only a token. They may be the marks of the application's own fence. */
+export function removePossibleMarks(outcome: Outcome): Outcome {
+  const data = [...outcome.data].flatMap(([name, value]) => {
     const rest = removeKeyMarks(value);
     return rest === undefined ? [] : [[name, rest] as const];
   });
-  return { ...masked, data: new Map(data), rowChanges: removeRowMarks(masked.rowChanges) };
+  return { ...outcome, data: new Map(data) };
 }
 
 /** Returns undefined if the key contains nothing else. */
 function removeKeyMarks(value: KeySnapshot): KeySnapshot | undefined {
+  if (!value.text?.includes(TOKEN)) return value;
   if (value.type !== 'hash') return isMark(value.text) ? undefined : value;
   const members = value.members?.filter((field) => !isMark(field.split(': ').at(-1))) ?? [];
   return members.length === 0 ? undefined : { ...value, members, text: `{${members.join(', ')}}` };

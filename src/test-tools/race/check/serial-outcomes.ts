@@ -9,6 +9,7 @@
  */
 import { isPossibleWrite } from '../runtime/actor.ts';
 import { compareEffects, type Difference, hasTtl } from './difference.ts';
+import { removePossibleMarks } from './fencing-tokens.ts';
 import { maskJobIds, type Outcome } from './outcome.ts';
 import { maskDelayedTimestamps } from './timestamps.ts';
 
@@ -140,7 +141,12 @@ export class SerialOutcomes {
       toleratedDifferences.push(...own);
     }
     const differences: Difference[] = [];
-    for (const difference of compareEffects(actual, serialOutcome)) {
+    // A call that has done none of its work may still have entered a fence.
+    const effects =
+      actual.hasCrash || countCalls(serialOutcome) < countCalls(actual)
+        ? compareEffects(removePossibleMarks(actual), removePossibleMarks(serialOutcome))
+        : compareEffects(actual, serialOutcome);
+    for (const difference of effects) {
       const excuse = this.#classifyAllowedDifference(difference, actual, serialOutcome);
       if (excuse === undefined) differences.push(difference);
       else if (excuse === 'guess') toleratedDifferences.push({ kind: 'effect', difference });

@@ -10,7 +10,7 @@ import { ReplyWriter } from '../../../embedded/wire/encoder.ts';
 import type { ClientConnection, SocketEvents } from '../../simulation/network.ts';
 import type { Actor, Operation, Step } from '../runtime/actor.ts';
 import type { ActorContext, RaceRuntime } from '../runtime/race-runtime.ts';
-import { isLockProtocol, touchesFence } from './lock-scripts.ts';
+import { isLockProtocol, listEnteredKeys, touchesFence } from './lock-scripts.ts';
 import { commandName } from './request-formatter.ts';
 import type { Argv, RedisServer, Request } from './server.ts';
 import { SessionPeer } from './session-peer.ts';
@@ -98,6 +98,7 @@ export class Connection implements ClientConnection {
     const isAboutData =
       this.#isInTransaction || !(isProtocol || isHandshake(name) || touchesFence(request.argv));
     if (name === 'multi' || name === 'exec' || name === 'discard') this.#isInTransaction = name === 'multi';
+    for (const key of listEnteredKeys(request.argv)) runtime.locks.fenceKeys.add(key);
     if (released !== undefined) this.#peer.isShared = true;
     if (released !== undefined && isFree) {
       this.#run({ request, context: { actor: released.actor } }, released);

@@ -41,6 +41,12 @@ export function touchesFence([, script]: readonly string[]): boolean {
   return script === TOUCH_SHA1 || script === touch;
 }
 
+/** Returns the keys of the marks if a request enters a `redisFence`. */
+export function listEnteredKeys(argv: readonly string[]): readonly string[] {
+  const [, script, keyCount] = argv;
+  return script === ENTER_SHA1 || script === enter ? argv.slice(3, 3 + Number(keyCount)) : [];
+}
+
 /** Whether a request is an EVAL or EVALSHA of one of the locks' scripts. */
 export function runsLockScript(argv: readonly string[]): boolean {
   return findLockScript(argv) !== undefined;

@@ -32,6 +32,8 @@ export class GrantedLocks {
   hasObservers = false;
   /** The fencing tokens of all schedules, because `setup` needn't reset a fence. */
   readonly tokens = new Set<string>();
+  /** The keys in which a `redisFence` has stored its marks. */
+  readonly fenceKeys = new Set<string>();
   grants: Grant[] = [];
   losses: Grant[] = [];
   /** The first grant that only a loss has made possible. */
