@@ -6,7 +6,8 @@
  * The reductions follow Lipton (1975), and keep every order of the application's own steps:
  * - An unnoticed loss commutes with every step that doesn't touch the lock, so the holder takes no such step next.
  * - So does a pause, with every step after which the holder doesn't check its lock. That only shows once the step has run.
- * - A lock client's timers don't divide a sleep: no caller starts and no lock is lost at one that has woken nobody.
+ * - A lock client's timers don't divide a sleep: no caller starts and no lock is lost at one that has woken nobody. The last
+ *   one is an exception if callers share variables: only a loss after it is still unnoticed in the code that follows the sleep.
  * - After a takeover, a release runs as early as it can, and an acquisition right before its caller's next step. That only
  *   shortens the time for which a lock is held, so it is off once a step could tell, or if callers share variables.
  */
@@ -149,10 +150,13 @@ export class LockFaults {
   reduce(moves: readonly Move[]): readonly Move[] {
     const { locks } = this.#sandbox.runtime;
     if (this.#isRedundant) return [pickDefaultMove(moves, undefined) ?? []].flat();
-    if (this.#isAfterLockTick && moves[0]?.kind === 'wait')
-      return moves.filter((move) =>
-        move.kind === 'start' ? move.afterMs !== undefined : move.kind !== 'lost lock',
-      );
+    if (this.#isAfterLockTick && moves[0]?.kind === 'wait') {
+      const keepsLoss = this.#memoryModel === 'shared' && !this.isLockTick(moves[0]);
+      return moves.filter((move) => {
+        if (move.kind === 'lost lock') return keepsLoss && !move.isNoticed;
+        return move.kind !== 'start' || move.afterMs !== undefined;
+      });
+    }
     const findOperation = (move: Move): Operation | undefined =>
       move.kind === 'step' ? this.#actors[move.caller]?.readyOperations[move.operationIndex] : undefined;
     if (this.#isLossUntouched) {

@@ -97,6 +97,20 @@ it("doesn't multiply its schedules by a lock's servers or timers", async () => {
   expect(await countSchedules(3, 3_000)).toBeLessThan(3 * usual);
 });
 
+it('loses a lock too late in a sleep for its client to notice', async () => {
+  const locks = new Redlock([connect()]);
+  let total = 0;
+  const add = () =>
+    locks.using('it', async () => {
+      const old = total;
+      await sleep(5_000);
+      total = old + 1;
+      return total;
+    });
+  const report = await reportOf({ setup: () => (total = 0), clients: [add, add], faults: ['lost lock'] });
+  expect(report).toMatch(/^Race condition: .*lost its lock on it/s);
+});
+
 it('replays a code from tidelock 0.11, in which each request of a lock is a step', async () => {
   const add = (redis: Redis) => using({})(redis)(() => count(redis));
   const report = await reportOf({
