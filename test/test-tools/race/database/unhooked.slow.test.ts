@@ -12,7 +12,7 @@ import { createTemporaryDirectory } from '../../../support/temporary-directory.t
 
 const require = createRequire(import.meta.url);
 let project = '';
-beforeEach(() => void (project = createTemporaryDirectory()));
+beforeEach(() => void (project = createTemporaryDirectory('tidelock-driver-')));
 afterEach(() => {
   vi.restoreAllMocks();
   for (const file of Object.keys(require.cache))
