@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { readGuides } from '../support/docs/page.ts';
 import { parseSteps, type ShellStep, type Step } from '../support/docs/walkthrough.ts';
 import { sampleCases } from '../support/effort.ts';
-import { ROOT } from '../support/project-files.ts';
+import { ROOT, readProjectFile } from '../support/project-files.ts';
 import { APP, tool } from './run.ts';
 
 /** Packages that only the recipes use. They are linked from the checkout, which is faster than installing them. */
@@ -32,9 +32,19 @@ const walkthroughs = [...readGuides()]
   .map(([page, text]) => ({ page, steps: parseSteps(text) }))
   .filter(({ steps }) => steps.some(({ kind }) => kind !== 'file'));
 
+/** These recipes need MongoDB or Next.js, so other tests run their samples. */
+const RUN_ELSEWHERE = {
+  'docs/recipes/mongodb.md': 'test/docs/recipes/mongodb.slow.test.ts',
+  'docs/recipes/nextjs.md': 'test/soak/hosts/nextjs.ts',
+};
+
+it.each(Object.entries(RUN_ELSEWHERE))('%s is read by %s', (page, test) => {
+  expect(readProjectFile(test)).toContain(page);
+});
+
 it('the walkthrough tests cover the README, every quick start and every recipe with code', () => {
-  const expected = [...readGuides().keys()].filter((page) =>
-    /^README|quick-start|recipes\/(?!ci)/.test(page),
+  const expected = [...readGuides().keys()].filter(
+    (page) => /^README|quick-start|recipes\/(?!ci)/.test(page) && !(page in RUN_ELSEWHERE),
   );
   expect(walkthroughs.map(({ page }) => page)).toEqual(expect.arrayContaining(expected));
 });
