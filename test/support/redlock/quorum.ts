@@ -73,8 +73,8 @@ export class DriftingWorld implements World {
 export interface LinkBehaviour {
   readonly requestDelayMs?: number;
   readonly replyDelayMs?: number;
-  /** The request never arrives, its reply never arrives, or the connection is refused. */
-  readonly fault?: 'request-lost' | 'answer-lost' | 'refused';
+  /** The request never arrives, its reply never arrives, the connection is refused, or it is reset instead of the reply. */
+  readonly fault?: 'request-lost' | 'answer-lost' | 'refused' | 'reset';
 }
 
 /** The name of a script without its version. Both scripts that release are called `release`. */
@@ -141,7 +141,7 @@ export class Node {
       this.#after(requestDelayMs, () => {
         try {
           const reply = run();
-          answer(() => resolve(reply));
+          answer(() => (fault === 'reset' ? reject(new Error('read ECONNRESET')) : resolve(reply)));
         } catch (error) {
           answer(() => reject(error));
         }

@@ -28,7 +28,7 @@ export interface ExtendedLock extends ReportedLock {
   ensureValid(): void;
   applyExtension(runner: RoundRunner): boolean;
   markLost(verdicts: readonly Verdict[]): LossRecord;
-  onStoredAtInstance(instance: number): void;
+  onPossibleGrant(instance: number): void;
 }
 
 /**
@@ -86,7 +86,7 @@ function createRound(
     maxReplyWaitMs: Math.min(replyTimeoutMs(context.settings), lock.holder.deadline.remainingMs),
     instancesToAsk: context.allInstances,
     // A late extension can reclaim a lock that has been released meanwhile.
-    onGrant: (instance) => lock.onStoredAtInstance(instance),
+    onPossibleGrant: (instance) => lock.onPossibleGrant(instance),
   });
 }
 

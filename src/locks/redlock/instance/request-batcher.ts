@@ -83,18 +83,19 @@ export type AnswerListener = (answer: unknown, instance: number) => void;
 /** Responsible for releasing a lock that a request stores. */
 export interface GrantOwner {
   /**
-   * Called after the listener if the instance has stored or extended the lock. The answer may still be a failure: a grant
-   * from before a restart check isn't a vote, so its request is repeated.
+   * Called after the listener if the instance has stored or extended the lock, or may have. The answer can be a failure if
+   * the request was repeated after a restart check: an earlier grant may have been discarded, or its reply lost, and the
+   * repeat may have run after the release.
    */
-  onStoredAtInstance(instance: number, answer: unknown): void;
+  onPossibleGrant(instance: number, answer: unknown): void;
 }
 
 interface QueuedRequest {
   readonly request: Request;
   readonly listener: AnswerListener;
   readonly owner: GrantOwner | undefined;
-  /** Set if the instance has granted the request before a restart check. */
-  isStored?: true;
+  /** Set if a reply to the request was discarded, because the server needed a restart check. */
+  hasDiscardedReply?: true;
 }
 
 /** A script call that hasn't been answered. */
@@ -374,7 +375,7 @@ export class RequestBatcher {
       if (record === this.#restartRecordKey && isCrossSlotError(reply)) this.#resendBySlot(flight);
       else this.#completeCall(flight, reply);
     } else if (prefix.needsCheck === true && !this.#restartCheck.isTrustedReply(record, reply)) {
-      markDiscardedGrants(flight.batch, reply);
+      for (const queued of flight.batch) queued.hasDiscardedReply = true;
       if (flight.restartCheckRetries++ < MAX_RESTART_CHECK_RETRIES)
         void this.#resendAfterRestartCheck(flight, record);
       else this.#completeCall(flight, new Error("the server's identity changes with every request"));
@@ -430,10 +431,11 @@ export class RequestBatcher {
     }
   }
 
-  #notify({ listener, owner, isStored }: QueuedRequest, answer: unknown): void {
+  #notify({ listener, owner, hasDiscardedReply }: QueuedRequest, answer: unknown): void {
     listener(answer, this.#instanceIndex);
-    if (owner !== undefined && (isStored || isGrant(answer)))
-      owner.onStoredAtInstance(this.#instanceIndex, answer);
+    if (owner === undefined) return;
+    const mayBeStored = hasDiscardedReply ? !hasKeyword(answer, 'held') : isGrant(answer);
+    if (mayBeStored) owner.onPossibleGrant(this.#instanceIndex, answer);
   }
 }
 
@@ -454,11 +456,6 @@ function groupByScriptAndSlot(
     else group.push(queued);
   }
   return groups.values();
-}
-
-function markDiscardedGrants(batch: readonly QueuedRequest[], reply: unknown): void {
-  const answers = parseAnswers(reply, batch.map(expectedAnswerOf)) ?? [];
-  for (const [i, answer] of answers.entries()) if (isGrant(answer)) batch[i]!.isStored = true;
 }
 
 function isGrant(answer: unknown): boolean {

@@ -108,7 +108,7 @@ export class ReadLockKind extends GroupKind {
       place,
     );
     this.#send(instances, request, {
-      onStoredAtInstance: (instance) => passOn(this.context.batchers[instance], claim, RESERVATION_TTL_MS),
+      onPossibleGrant: (instance) => passOn(this.context.batchers[instance], claim, RESERVATION_TTL_MS),
     });
     flushRequests(this.context);
   }

@@ -50,8 +50,8 @@ export interface RoundParams extends BallotParams {
   readonly patienceMs?: number;
   /** Called with each answer before it is counted, also after the round has been decided. */
   readonly onAnswer?: AnswerListener;
-  /** Called for each grant, also after the round has been decided. */
-  readonly onGrant?: (instance: number) => void;
+  /** Called for each instance that may have stored the lock, also after the round has been decided. */
+  readonly onPossibleGrant?: (instance: number) => void;
   /** Called when the lock that this round has won is released. */
   readonly onReleased?: () => void;
 }
@@ -398,8 +398,8 @@ export class RoundRunner implements TimedOperation, GrantOwner {
     if (vote.kind !== 'held' && vote.kind !== 'granted') this.pendingReleases.releaseUnusedGrant(instance);
   }
 
-  onStoredAtInstance(instance: number, answer: unknown): void {
-    this.#params.onGrant?.(instance);
+  onPossibleGrant(instance: number, answer: unknown): void {
+    this.#params.onPossibleGrant?.(instance);
     if (!this.#params.request.isAcquisition || this.ballot.phase !== 'lost') return;
     // The ballot only releases the grants that it has counted as votes.
     if (isUnavailableVote(parseVote(answer))) this.pendingReleases.releaseLateGrant(instance);

@@ -86,3 +86,36 @@ it("a discarded grant of a reader's reservation whose repeat fails is released",
   await advanceTime(trueClock, 400, 50);
   expect(node.holder('job')).toBeNull();
 });
+
+it.each([
+  { name: 'an acquisition', late: 'acquire', spareAfterMs: 0 },
+  { name: 'a copy', late: 'join', spareAfterMs: 20 },
+])(
+  '$name that is repeated after the release is undone if its reply is lost',
+  async ({ late, spareAfterMs }) => {
+    const { trueClock, nodes, pod } = serviceFixture(3);
+    const node = nodes[2]!;
+    const locks = pod({ spareAfterMs });
+    await locks.using('other', () => advanceTime(trueClock, 250, 50));
+
+    // The first reply is a refusal, which arrives after the release's tombstone has expired.
+    node.engine.call('SET', 'lock:{job}', 'rival|1', 'PX', 1_000);
+    node.linkBehaviour = (script) => (script === late ? { replyDelayMs: 20_000 } : {});
+    const lock = await locks.acquire('job', 60_000);
+    await advanceTime(trueClock, 250, 50);
+    await lock.release();
+    await advanceTime(trueClock, 19_650, 50);
+
+    node.linkBehaviour = (script) =>
+      script === 'check'
+        ? { requestDelayMs: 400 }
+        : script === late
+          ? { fault: 'reset', replyDelayMs: 1_000 }
+          : {};
+    node.reconnect();
+    await advanceTime(trueClock, 1_000, 50);
+    expect(node.holder('job')).not.toBeNull();
+    await advanceTime(trueClock, 1_000, 50);
+    expect(node.holder('job')).toBeNull();
+  },
+);
