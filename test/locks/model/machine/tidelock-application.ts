@@ -20,6 +20,7 @@ export const OLDER_CLIENTS = {
   '0.8': RELEASES['0.8.0'].Redlock,
   '0.9': RELEASES['0.9.0'].Redlock,
   '0.10': RELEASES['0.10.0'].Redlock,
+  '0.11': RELEASES['0.11.0'].Redlock,
 };
 export type Release = keyof typeof OLDER_CLIENTS;
 

@@ -2,9 +2,11 @@
  * Draws the scenario of a walk. As in swarm testing (Groce et al., 2012), each walk gets a random subset of the
  * features, because a mistake that needs one kind of move several times is unlikely to show while all kinds compete.
  */
+
 import type { RedlockOptions } from '../../../../src/redlock.ts';
 import type { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
 import type { Library } from '../machine/process.ts';
+import { OLDER_CLIENTS, type Release } from '../machine/tidelock-application.ts';
 import { acquireAndRelease } from '../scenario/outline.ts';
 import { DEFAULT_DEPLOYMENT } from '../scenario.ts';
 import type { Scenario } from '../search.ts';
@@ -94,14 +96,7 @@ function drawDeployment(random: SeededRandom): Deployment {
     const library = pick(random, [
       'tidelock',
       'tidelock',
-      '0.10',
-      '0.9',
-      '0.8',
-      '0.7',
-      '0.6',
-      '0.5',
-      '0.4',
-      '0.3',
+      ...(Object.keys(OLDER_CLIENTS) as Release[]).reverse(),
     ]);
     // A release that starts a grace period on a cluster would check all 16,384 slots.
     const isCheap = random.chance(0.5) || (isCluster && library !== 'tidelock');
