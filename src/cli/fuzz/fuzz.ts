@@ -15,7 +15,7 @@ import { isUnbatched } from '../../script-tools/fuzzer/slow-at-scale.ts';
 import { Linters } from '../../script-tools/project/check/config-file.ts';
 import { saveScripts } from '../../script-tools/project/origin/saved-scripts.ts';
 import { type LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
-import { nameScript } from '../../script-tools/project/origin/script-name.ts';
+import { nameScript, nameScriptByFile } from '../../script-tools/project/origin/script-name.ts';
 import { exec } from '../exec/exec.ts';
 import type { ExecOptions } from '../exec/plan.ts';
 import { collectFiles } from '../exec/test-run.ts';
@@ -128,7 +128,8 @@ function listUnbatchedScripts(
   return unbatched
     .filter((_, i) => scripts.indexOf(scripts[i]!) === i)
     .map(({ call, causes, curve }) => ({
-      script: nameScript(locate(call.source), call.functionName),
+      script: nameScriptByFile(locate(call.source), call.functionName),
+      name: nameScript(locate(call.source), call.functionName),
       data: describeInputs(causes),
       estimatedMs: Number(estimateMsAt(curve, REFERENCE_SIZE).toPrecision(2)),
     }));

@@ -31,7 +31,10 @@ export interface Report {
   readonly skipped: readonly string[];
   /** The scripts that handle all due or matching members in one call, the slowest at 100,000 members first. */
   readonly unbatched: readonly {
+    /** The script's file, with a line if it is a source file. */
     readonly script: string;
+    /** `FILE:NAME` for a script that is assembled from several strings, and otherwise the same as `script`. */
+    readonly name: string;
     readonly data: string;
     readonly estimatedMs: number;
   }[];
@@ -173,11 +176,11 @@ function formatWithSameCause(finding: ReportedFinding, all: readonly ReportedFin
 }
 
 function describeUnbatched(scripts: Report['unbatched']): readonly string[] {
-  return scripts.slice(0, 1).map(({ script, data, estimatedMs }) => {
+  return scripts.slice(0, 1).map(({ name, data, estimatedMs }) => {
     const cost = `${formatEstimate(estimatedMs)} with 100,000 members in ${data}`;
     return scripts.length === 1
-      ? `${script} has no batch limit, and takes ${cost}.`
-      : `${scripts.length} scripts have no batch limit. The slowest, ${script}, takes ${cost}. tidelock profile lists them all.`;
+      ? `${name} has no batch limit, and takes ${cost}.`
+      : `${scripts.length} scripts have no batch limit. The slowest, ${name}, takes ${cost}. tidelock profile lists them all.`;
   });
 }
 

@@ -256,6 +256,13 @@ describe('a script that is slow at scale', () => {
     expect(text).toContain('0 errors and 0 warnings');
   });
 
+  it('has both its line and its name in the JSON list of scripts without a batch limit', async () => {
+    const read = "redis.call('LRANGE', KEYS[1], 0, -1)";
+    const files = { 'a.js': `const READ = "return " + "${read}";`, 'sent.txt': `return ${read}` };
+    const { unbatched } = await report(files, ['RPUSH q x y', 'sent.txt 1 q']);
+    expect(unbatched).toMatchObject([{ script: 'a.js:1', name: 'a.js:READ' }]);
+  });
+
   it.each([
     "if count < 5 then redis.call('RPUSH', KEYS[1], 'z') end",
     "redis.call('LPUSH', KEYS[1], 'z') redis.call('LTRIM', KEYS[1], 0, 4) for i = 1, count * count do end",

@@ -16,10 +16,17 @@ export function shortenSavedPath(file: string): string {
     : file;
 }
 
-/** Names a script after its constant, or else after its main file, which holds its last statement. */
+/** Names a script after its constant, or else after its main file. */
 export function nameScript(script: LocatedScript, functionName: ByteString | undefined): string {
-  const { origins, source, selector } = script;
-  if (selector !== undefined) return withFunctionName(selector, functionName);
+  const { selector } = script;
+  return selector === undefined
+    ? nameScriptByFile(script, functionName)
+    : withFunctionName(selector, functionName);
+}
+
+/** Names a script after its main file, which holds its last statement. A source file may contain several scripts. */
+export function nameScriptByFile(script: LocatedScript, functionName: ByteString | undefined): string {
+  const { origins, source } = script;
   const lastStatement = source.split('\n').findLastIndex((code) => /^\s*(?!end\b)[a-z_]/i.test(code));
   const { file } = script.originOf(Math.max(0, lastStatement) + 1);
   if (isSavedPath(file))
