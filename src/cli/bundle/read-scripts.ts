@@ -14,11 +14,7 @@ import {
 } from '../../script-tools/project/embedded/source/script-selector.ts';
 import { readText } from '../../script-tools/project/file/read-text.ts';
 import { findScripts } from '../../script-tools/project/find-scripts.ts';
-import {
-  assertNoDynamicFragments,
-  findEmbeddedScript,
-  scriptsIn,
-} from '../../script-tools/project/project.ts';
+import { checkExactScript, findEmbeddedScript, scriptsIn } from '../../script-tools/project/project.ts';
 
 /** Scripts by their path, or by `path:NAME` if they are in a source file. */
 export type ScriptsByName = ReadonlyMap<string, ExpandedScript>;
@@ -125,7 +121,7 @@ async function readLinkedScript(file: string, onFile: (path: string) => void): P
  * @throws Error with the file and line of a part that is only known at run time
  */
 function requireExactSource(script: EmbeddedScript): EmbeddedScript {
-  return assertNoDynamicFragments(
+  return checkExactScript(
     (isJavaScriptFile(script.file) ? script : requireSingleLiteral(script)).evaluateExactly(),
   );
 }

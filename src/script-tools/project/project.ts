@@ -247,7 +247,7 @@ export async function readEmbeddedScript(
   const script = assertNoDynamicFragments(await findEmbeddedScript(file, name));
   const exact = script.evaluateExactly();
   const [guess] = exact.dynamicFragments;
-  if (guess === undefined || !mayGuess) return assertNoDynamicFragments(exact);
+  if (guess === undefined || !mayGuess) return checkExactScript(exact);
   console.error(`Warning: ${describeDynamicFragment(guess)}. Using its most likely value.`);
   return script;
 }
@@ -278,13 +278,25 @@ export async function scriptsIn(file: string): Promise<readonly EmbeddedScript[]
   return readEmbeddedScripts(new Map([[file, source]]), new SourceModules('.'));
 }
 
-/** @throws Error with a one-line message if part of the script is only known at run time */
-export function assertNoDynamicFragments(script: EmbeddedScript): EmbeddedScript {
+/**
+ * Checks the result of `evaluateExactly` before it is shipped, and warns if other code might change its text.
+ * @throws Error with a one-line message if part of the script is only known at run time
+ */
+export function checkExactScript(script: EmbeddedScript): EmbeddedScript {
+  const { name, escapePlaces } = assertNoDynamicFragments(script);
+  for (const place of new Set(escapePlaces.map(({ file, line }) => `${file}:${line}`)))
+    console.error(
+      `Warning: ${place}: other code could change a value that ${name || 'the script'} depends on. Using its declared value. ` +
+        'If it is an object or array that never changes, declare it with "as const" or Object.freeze(). Otherwise, pass the value in ARGV.',
+    );
+  return script;
+}
+
+function assertNoDynamicFragments(script: EmbeddedScript): EmbeddedScript {
   const [unknown] = script.dynamicFragments;
   if (unknown === undefined) return script;
   throw new Error(
-    `${describeDynamicFragment(unknown)}. Pass such values in ARGV, or move the script to a .lua file. ` +
-      'If they come from an object or array that never changes, declare it with "as const" or Object.freeze().',
+    `${describeDynamicFragment(unknown)}. Pass such values in ARGV, or move the script to a .lua file.`,
   );
 }
 

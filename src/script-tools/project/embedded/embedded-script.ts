@@ -12,7 +12,7 @@ import { isTrimmed, trimBeforeShebang } from './evaluator/value.ts';
 import { looksLikeLua } from './lua-text.ts';
 import { evaluateExactly, isAppended, type ScriptCandidate } from './script-candidate.ts';
 import type { SourceModules } from './source/source-file.ts';
-import { type DynamicFragment, type Fragment, indexToFileOffset } from './source/text.ts';
+import { type DynamicFragment, type FilePlace, type Fragment, indexToFileOffset } from './source/text.ts';
 
 /** A script that is embedded in the strings of a source file. Its `text` is what the application sends to Redis. */
 export interface EmbeddedScript extends ExpandedScript {
@@ -25,6 +25,8 @@ export interface EmbeddedScript extends ExpandedScript {
   readonly fragments: readonly Fragment[];
   /** The parts of the script that are only known at run time. `text` contains `${…}` in their place. */
   readonly dynamicFragments: readonly DynamicFragment[];
+  /** After `evaluateExactly`, the places where other code receives, and might change, an object that `text` depends on. */
+  readonly escapePlaces: readonly FilePlace[];
   /** The string is certainly Lua: it is run as a script, is named like one, or reads like Lua. */
   readonly isCertainlyLua: boolean;
   /** Whether the application sends this string to Redis as a script, without changing it. */
@@ -117,7 +119,7 @@ function isMessageQuotingScript(
 const fillWithSourceExpression: PlaceholderFiller = ({ expression }) => `\${${expression}}`;
 
 function toEmbeddedScript(text: ScriptCandidate, sourceModules: SourceModules): EmbeddedScript {
-  const { sourceModule, name, aliases = [], luaEvidence, callSites = [] } = text;
+  const { sourceModule, name, aliases = [], luaEvidence, callSites = [], escapePlaces = [] } = text;
   const fragments = trimBeforeShebang(text.fragments);
   const { path } = sourceModule.file;
   const assembled = assembleScript(fragments, fillWithSourceExpression);
@@ -128,6 +130,7 @@ function toEmbeddedScript(text: ScriptCandidate, sourceModules: SourceModules): 
     allNames: [...new Set([name, ...aliases.map((alias) => alias.name)])].filter((each) => each !== ''),
     fragments,
     dynamicFragments: fragments.filter((fragment) => fragment.kind === 'unknown'),
+    escapePlaces,
     isCertainlyLua: luaEvidence !== undefined || looksLikeLua(constantTextOf(text)),
     isSentToRedis: luaEvidence === 'run',
     isAppended: isAppended(text.position),
@@ -138,7 +141,7 @@ function toEmbeddedScript(text: ScriptCandidate, sourceModules: SourceModules): 
         fragments: text.fragments,
       };
       return toEmbeddedScript(
-        { ...text, fragments: evaluateExactly(chosen, sourceModules, /^\d+$/.test(selector)) },
+        { ...text, ...evaluateExactly(chosen, sourceModules, /^\d+$/.test(selector)) },
         sourceModules,
       );
     },

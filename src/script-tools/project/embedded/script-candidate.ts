@@ -5,7 +5,7 @@
 import type { CallSite } from '../../lint/rule/missing-argument.ts';
 import { findCallSites } from './call-site.ts';
 import { ConstantEvaluator } from './evaluator/constant-evaluator.ts';
-import { isHolderChanged } from './evaluator/exactness.ts';
+import { findHolderChange } from './evaluator/exactness.ts';
 import {
   concatenate,
   type EvaluationResult,
@@ -18,7 +18,7 @@ import {
 import { isJavaScript, looksLikeLua } from './lua-text.ts';
 import { findAssignedNameIndex, type TokenPosition, textOf } from './source/declaration.ts';
 import type { SourceModule, SourceModules } from './source/source-file.ts';
-import type { ConstantFragment, Fragment } from './source/text.ts';
+import type { ConstantFragment, FilePlace, Fragment } from './source/text.ts';
 import type { StringToken, Token } from './source/token.ts';
 import { findEnclosingBracket } from './source/token-range.ts';
 
@@ -37,6 +37,7 @@ export interface ScriptCandidate {
   /** The start of the string's expression. */
   readonly position: TokenPosition;
   readonly callSites?: readonly CallSite[];
+  readonly escapePlaces?: readonly FilePlace[];
 }
 
 const REDIS_CALL_PATTERN = /\b(?:redis|server)\s*\.\s*p?call\b|^\s*#!lua\b.*\n/;
@@ -85,7 +86,7 @@ export function evaluateExactly(
   { sourceModule, position, fragments }: ScriptCandidate,
   sourceModules: SourceModules,
   isSelectedByLine: boolean,
-): readonly Fragment[] {
+): Pick<ScriptCandidate, 'fragments' | 'escapePlaces'> {
   const { file } = sourceModule;
   const { tokens, index } = position;
   const offset = tokens[index]?.start ?? 0;
@@ -93,12 +94,14 @@ export function evaluateExactly(
   const initial =
     constants.evaluateWithAppends(sourceModule, findAssignedName(file.source, tokens, index), offset) ??
     constants.evaluateAt(sourceModule, position).value;
-  const value = isHolderChanged(sourceModule, position, isSelectedByLine)
-    ? constants.doubt(initial)
-    : initial;
+  const change = findHolderChange(sourceModule, position, isSelectedByLine);
+  const value = change === undefined ? initial : constants.doubt(initial, change.place);
   // The application may trim the string where it uses it, rather than at `position`.
   const sent = fragments.slice(0, 1).some(isTrimmed) ? markIfTrimmed(value, 'trim') : value;
-  return sent.kind === 'text' ? sent.fragments : [{ kind: 'unknown', expression: '', file, offset }];
+  return {
+    fragments: sent.kind === 'text' ? sent.fragments : [{ kind: 'unknown', expression: '', file, offset }],
+    escapePlaces: constants.escapePlaces,
+  };
 }
 
 /**

@@ -5,7 +5,7 @@
 
 import { type TokenPosition, textOf } from '../source/declaration.ts';
 import type { SourceModule, SourceModules } from '../source/source-file.ts';
-import { decodeStringLiteral, type Fragment } from '../source/text.ts';
+import { decodeStringLiteral, type FilePlace, type Fragment } from '../source/text.ts';
 import type { StringToken, Token } from '../source/token.ts';
 import {
   endsExpression,
@@ -50,6 +50,8 @@ const MAX_SPREAD_LENGTH = 1000;
 export class ConstantEvaluator implements Evaluator {
   readonly isExact: boolean;
   readonly names: NameResolver;
+  /** In `exact` mode, the places where other code receives an object whose declared value was used. */
+  readonly escapePlaces: FilePlace[] = [];
   /** The current nesting depth of terms, and the total number evaluated for this expression. */
   #nestingDepth = 0;
   #evaluatedTermCount = 0;
@@ -71,8 +73,14 @@ export class ConstantEvaluator implements Evaluator {
   /**
    * Takes every value that may differ at run time. In `exact` mode it becomes unknown, so its script isn't shipped.
    * Otherwise the linter still reads it, and matching treats it as a wildcard.
+   * @param escapePlace given if no write was seen, and other code merely receives the value there. Such code rarely
+   * changes it, so the declared value is shipped with a warning.
    */
-  doubt(value: Value): Value {
+  doubt(value: Value, escapePlace?: FilePlace): Value {
+    if (this.isExact && escapePlace !== undefined) {
+      this.escapePlaces.push(escapePlace);
+      return value;
+    }
     if (this.isExact) return UNKNOWN;
     if (value.kind === 'members') return { ...value, getMember: (name) => this.doubt(value.getMember(name)) };
     if (value.kind === 'unknown') return value;

@@ -14,15 +14,22 @@ import { mayRunBefore, runsOnLoad } from './execution-order.ts';
 import {
   type Change,
   findChangesAt,
+  findClassBody,
+  isAssigned,
+  isMutation,
+  isNewInstance,
   isProperty,
   isReference,
+  isSameVariable,
   narrowChanges,
+  offsetOf,
+  pickWorstChange,
   REPLACED,
   readAccess,
+  weakenChange,
 } from './mutation.ts';
 import { readKey } from './object-literal.ts';
 
-const offsetOf = ({ tokens, index }: TokenPosition): number => tokens[index]?.start ?? 0;
 const indexOf = ({ tokens }: SourceModule, offset: number): number =>
   findLastAtOrBefore(tokens, offset, ({ start }) => start);
 const isWrite = ({ kind }: Change): boolean => kind === 'write';
@@ -71,7 +78,12 @@ export function findVariableChanges(
     return !isOwn && (keyword === 'var' || (block.start <= at && at < block.end));
   });
   if (isShadowed(module, uses, declaration, offset)) return REPLACED;
-  const changes = findChangesForRead(module, uses, offset);
+  const changes = findChangesForRead(
+    module,
+    uses,
+    offset,
+    keyword === 'var' ? undefined : { tokens, index: own },
+  );
   if (keyword === 'const') return changes.filter((change) => !isWrite(change) || change.path.length > 0);
   // A `var` or a function can be declared twice, and a direct `eval` can assign any variable.
   const isRedeclared =
@@ -94,17 +106,23 @@ function findChangesForRead(
   module: SourceModule,
   uses: readonly TokenPosition[],
   offset: number,
+  declared?: TokenPosition,
 ): readonly Change[] {
   const read = uses.find((use) => offsetOf(use) === offset);
   const readPath = read === undefined ? [] : readAccess(module, read).path;
   return uses.filter(isReference).flatMap((use) =>
-    findChangesAt(module, use).map(({ kind, path }) => {
+    findChangesAt(module, use).flatMap((change): readonly Change[] => {
+      const { kind, path } = change;
       const isTooLate =
-        kind === 'escape' &&
-        path.length < readPath.length &&
+        path.length - (kind === 'write' ? 1 : 0) < readPath.length &&
+        !isAssigned(readAccess(module, use)) &&
         runsOnLoad(module, offset) &&
         !mayRunBefore(module, offsetOf(use), offset);
-      return { kind, path: isTooLate ? [...path, ...readPath.slice(path.length)] : path };
+      const isNamesake = declared && isMutation(change) && !isSameVariable(module, declared, use);
+      if (!isTooLate) return [isNamesake ? weakenChange(module, use, change) : change];
+      return kind === 'escape'
+        ? [{ ...change, path: [...path, ...readPath.slice(path.length)], call: undefined }]
+        : [];
     }),
   );
 }
@@ -125,16 +143,16 @@ export function findFieldChanges(
 }
 
 /**
- * Whether the variable, field or property that is given the script at `position` may hold another text later.
+ * Finds a change that may give another text to the variable, field or property that holds the script at `position`.
  * @param isSelectedByLine whether the user has chosen this one among several assignments
  */
-export function isHolderChanged(
+export function findHolderChange(
   module: SourceModule,
   position: TokenPosition,
   isSelectedByLine: boolean,
-): boolean {
+): Change | undefined {
   const { tokens } = module;
-  if (position.tokens !== tokens) return false;
+  if (position.tokens !== tokens) return undefined;
   const path: string[] = [];
   let { index } = position;
   while (textOf(tokens[index - 1]) === ':' && /^[{,]$/.test(textOf(tokens[index - 3]) ?? '')) {
@@ -144,20 +162,20 @@ export function isHolderChanged(
   for (const [name, declarations] of module.declarations.byName) {
     const declaration = declarations.find(({ value }) => value.index === index);
     if (declaration === undefined) continue;
-    const changes = findHolderChanges(module, name, declaration, isSelectedByLine);
+    const changes = listDeclarationChanges(module, name, declaration, isSelectedByLine);
     // Objects with scripts are routinely handed to Redis clients. So that only counts if the file assigns such a property.
     const replaces = (change: Change): boolean => isWrite(change) && change.path.length === 0;
-    const hasEscaped = changes.some((change) => change.kind === 'escape' && change.path.length < path.length);
-    const namesakes = hasEscaped ? module.findWord(path.at(-1) ?? '').filter(isProperty) : [];
+    const escaped = changes.find((change) => change.kind === 'escape' && change.path.length < path.length);
+    const namesakes = escaped ? module.findWord(path.at(-1) ?? '').filter(isProperty) : [];
     return (
-      path.reduce(narrowChanges, changes).some(replaces) ||
-      findOtherChanges(module, namesakes, -1).some(replaces)
+      pickWorstChange(path.reduce(narrowChanges, changes).filter(replaces)) ??
+      (findOtherChanges(module, namesakes, -1).some(replaces) ? escaped : undefined)
     );
   }
-  return false;
+  return undefined;
 }
 
-function findHolderChanges(
+function listDeclarationChanges(
   module: SourceModule,
   name: string,
   declaration: Declaration,
@@ -210,14 +228,25 @@ function findPropertyChanges(
   const name = readKey(token, module);
   const uses = module.findWord(name);
   if (uses.some(({ tokens, index }) => textOf(tokens[index - 1]) === 'get')) return REPLACED;
+  const isStatic = module.tokens.slice(own - 2, own).some((each) => textOf(each) === 'static');
+  const body = findClassBody(module, { tokens: module.tokens, index: own });
+  const isInOtherClass = (use: TokenPosition): boolean => ![-1, body].includes(findClassBody(module, use));
+  const hasSubclass = module
+    .findWord('extends')
+    .some(({ tokens, index }) => textOf(tokens[index + 1]) === owners[0]);
+  const findChanges = (use: TokenPosition): readonly Change[] => {
+    const owner = isProperty(use) ? { ...use, index: use.index - 2 } : use;
+    const changes = findOtherChanges(module, [use], token.start);
+    if (changes.length === 0 || textOf(owner.tokens[owner.index]) !== 'this') return changes;
+    const isOtherObject = (isStatic && isNewInstance(owner)) || (!hasSubclass && isInOtherClass(owner));
+    return isOtherObject ? changes.map((change) => weakenChange(module, use, change)) : changes;
+  };
   const ownerUses = owners
     .flatMap((owner) => module.findWord(owner))
     .filter(({ tokens, index }) => textOf(tokens[index + 2]) !== name);
-  const ownerWrites = findOtherChanges(module, ownerUses, token.start).filter(
-    (each) => isWrite(each) && each.path.length > 0,
-  );
+  const ownerWrites = ownerUses.flatMap(findChanges).filter((each) => isWrite(each) && each.path.length > 0);
   return [
-    ...findOtherChanges(module, uses.filter(isProperty), token.start),
+    ...uses.filter(isProperty).flatMap(findChanges),
     ...(name.startsWith('#') ? [] : narrowChanges(ownerWrites, name)),
   ];
 }

@@ -4,7 +4,7 @@ import { languageOf } from '../source/host-language.ts';
 import { SourceModule, type SourceModules } from '../source/source-file.ts';
 import type { Fragment, SourceFile } from '../source/text.ts';
 import { findFieldChanges, findImportChanges, findVariableChanges, isExported } from './exactness.ts';
-import { applyChanges, type Change } from './mutation.ts';
+import { applyChanges, type Change, findArgumentWrites } from './mutation.ts';
 import {
   concatenate,
   type Evaluator,
@@ -53,7 +53,24 @@ export class NameResolver {
       this.#importMode === 'all'
         ? languageOf(sourceModule.file.path) === undefined
         : this.#importMode === 'exact';
-    return isWanted && value.kind !== 'unknown' ? applyChanges(value, findChanges(), this.#evaluator) : value;
+    if (!isWanted || value.kind === 'unknown') return value;
+    const isObject = value.kind === 'members' || value.kind === 'list';
+    const changes = findChanges();
+    const imported =
+      isObject && this.#evaluator.isExact
+        ? changes.flatMap((change) => this.#findImportedWrites(change, sourceModule))
+        : [];
+    return applyChanges(value, [...changes, ...imported], this.#evaluator);
+  }
+
+  /** Follows an escaping value into a function that is imported from another of the project's files. */
+  #findImportedWrites({ call, path }: Change, from: SourceModule): readonly Change[] {
+    const imported = call && from.declarations.imports.get(call.callee);
+    if (call === undefined || imported === undefined) return [];
+    const file = this.#openImport(from, imported.from);
+    return file instanceof SourceModule
+      ? findArgumentWrites(file, { ...call, callee: imported.name }, path)
+      : [];
   }
 
   /** Returns the result of importing a file: a module's exports, or the text of a Lua file. */

@@ -1,7 +1,13 @@
 /** The result of evaluating an expression in a source file, and the string operations on such results. */
 import type { TokenPosition } from '../source/declaration.ts';
 import type { SourceModule } from '../source/source-file.ts';
-import { type ConstantFragment, type Fragment, indexToFileOffset, type SourceFile } from '../source/text.ts';
+import {
+  type ConstantFragment,
+  type FilePlace,
+  type Fragment,
+  indexToFileOffset,
+  type SourceFile,
+} from '../source/text.ts';
 import type { Token } from '../source/token.ts';
 
 /** `Object.freeze` protects an object's own properties, and `as const` the nested ones too. */
@@ -55,7 +61,7 @@ export interface Evaluator {
   evaluateExpression(tokens: readonly Token[], start: number, scope: Scope): EvaluationResult;
   /** Evaluates the items between the bracket at `start` and its counterpart. */
   evaluateArray(tokens: readonly Token[], start: number, scope: Scope): EvaluationResult;
-  doubt(value: Value): Value;
+  doubt(value: Value, escapePlace?: FilePlace): Value;
   readonly names: {
     resolveName(name: string, offset: number, scope: Scope): Value;
     importFile(name: string | undefined, from: SourceModule): Value;

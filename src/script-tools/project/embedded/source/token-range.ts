@@ -55,10 +55,18 @@ export function skipType(tokens: readonly Token[], start: number): number {
 }
 
 export function parametersIn(tokens: readonly Token[], open: number, end: number): readonly string[] {
-  const names: string[] = [];
-  for (let i = open + 1; i < end - 1; i = findItemEnd(tokens, i, end - 1) + 1)
-    names.push(textOf(tokens[i]) ?? '');
-  return names;
+  return listItemStarts(tokens, open, end).map((index) => textOf(tokens[index]) ?? '');
+}
+
+/** Returns the index of the first token of each comma-separated item in a pair of brackets. */
+export function listItemStarts(
+  tokens: readonly Token[],
+  open: number,
+  end = indexAfterClosingBracket(tokens, open),
+): readonly number[] {
+  const starts: number[] = [];
+  for (let i = open + 1; i < end - 1; i = findItemEnd(tokens, i, end - 1) + 1) starts.push(i);
+  return starts;
 }
 
 /**

@@ -18,6 +18,7 @@ function exactText(source: string): string | undefined {
   const scripts = readEmbeddedScripts(new Map([['a.ts', expand(source)]]), new SourceModules('.'));
   const script = (scripts.find(({ name }) => name === 'S') ?? scripts[0])?.evaluateExactly();
   if (script === undefined) throw new Error('no script was found');
+  expect(script.escapePlaces).toEqual([]);
   return script.dynamicFragments.length === 0 ? toText(script.text) : undefined;
 }
 

@@ -1,9 +1,9 @@
-/** Compares the evaluator with Node on generated modules. A script is shipped with Node's text or not at all, and is recognised either way. */
+/** Compares the evaluator with Node on generated modules. A script is shipped with Node's text, shipped with a warning, or refused. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are programs in strings
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { selectScripts } from '../../../../../src/script-tools/project/embedded/embedded-script.ts';
 import { Project, readEmbeddedScript } from '../../../../../src/script-tools/project/project.ts';
 import { enterProject } from '../../../../support/temporary-project.ts';
@@ -16,10 +16,15 @@ function evaluate(source: string, expression = 'S', name = 'S') {
     changeEverything,
   );
   const project = new Project(new Map([['a.js', source]]), '.');
-  const shipped = selectScripts(project.scripts, name)
+  const accepted = selectScripts(project.scripts, name)
     .map((script) => script.evaluateExactly(name))
-    .flatMap(({ dynamicFragments, text }) => (dynamicFragments.length === 0 ? [text] : []));
-  return { real, shipped, isRecognised: project.findMatchingScripts(real).length > 0 };
+    .filter(({ dynamicFragments }) => dynamicFragments.length === 0);
+  return {
+    real,
+    shipped: accepted.map(({ text }) => text),
+    warns: accepted.some(({ escapePlaces }) => escapePlaces.length > 0),
+    isRecognised: project.findMatchingScripts(real).length > 0,
+  };
 }
 
 /** Plays a function from another module. */
@@ -82,6 +87,11 @@ const OWNER_WRITES = [
     '{ ¤.set = function () { this.P = 7; }; ¤.set(); }',
   ],
   ...['[¤][0].P = 7', '{ const box = { it: ¤ }; box.it.P = 7; }', 'for (const each of [¤]) each.P = 7'],
+  '{ let alias; alias = ¤; alias.P = 7; }',
+  '{ const box = {}; box.it = ¤; box.it.P = 7; }',
+  '{ const { it: alias } = { it: ¤ }; alias.P = 7; }',
+  '{ const set = (target = ¤) => { target.P = 7; }; set(); }',
+  '{ const set = (box) => { box.it.P = 7; }; set({ it: ¤ }); }',
 ];
 const CONTEXTS = ['%', 'if (Date) %', 'try { % } finally {}', 'change(); function change() { % }'];
 const READS = [
@@ -125,17 +135,15 @@ describe.each(HOLDERS)('%s', (declaration, place, owner) => {
   });
 
   it.each([...READS, ...(owner ? OWNER_READS : [])])('stays exact after %j', (read) => {
-    for (const { real, shipped } of [
+    for (const { real, shipped, warns } of [
       evaluate(`${fill(read, '20')} const S = ${scriptWith(place)}`),
       evaluate(fill(read, scriptWith('20')), place, 'P'),
     ])
-      expect(shipped).toEqual([real]);
+      expect({ shipped, warns }).toEqual({ shipped: [real], warns: false });
   });
 });
 
 it.each([
-  ['const O = { P: 1 }; external(O)', 'O.P'],
-  ['const O = Object.freeze({ inner: { P: 1 } }); external(O)', 'O.inner.P'],
   ['const O = { inner: { P: 1 } }; const { inner } = O; inner.P = 2', 'O.inner.P'],
   ['const O = { P: 1, get P() { return 2; } }', 'O.P'],
   ['class O { static P = 1; static { this.P = 2; } }', 'O.P'],
@@ -143,7 +151,7 @@ it.each([
   ["let P = ''; if (Date) { P = 'a'; }", 'P'],
   ['let f = () => 1; if (Date) { f = () => 2; }', 'f()'],
   ["const P = 'a', O = { P }; O.P += 'b'", 'O.P'],
-  ...['L.push(3)', 'L.length = 1', 'L[0] = 3', 'external(L)', 'L.reverse()'].map((change) => [
+  ...['L.push(3)', 'L.length = 1', 'L[0] = 3', '[].push.call(L, 3)', 'L.reverse()'].map((change) => [
     `const L = [1, 2]; ${change}`,
     "L.join(':')",
   ]),
@@ -154,6 +162,16 @@ it.each([
   });
 });
 
+it.each([
+  ['class A { S = §; } class B { constructor(text) { this.S = text; } }', 'new A().S'],
+  ['class A { static S = §; constructor(options) { Object.assign(this, options); } }', 'A.S'],
+  ['const O = { S: § }; exports.add?.(O); const other = {}; other.S = 1', 'O.S'],
+  ['let S = §; function clear(S) { S = 1; }', 'S'],
+])('ships a script whose namesake is written in %s', (code, expression) => {
+  const { real, shipped } = evaluate(code.replace('§', scriptWith('1')), expression);
+  expect(shipped).toEqual([real]);
+});
+
 describe('an object that other code receives', () => {
   const OBJECTS = 'const O = { P: 1, inner: { P: 2 } }, L = [3, 4]';
   const SCRIPT = scriptWith("O.P + ':' + O.inner.P + L.join(',')");
@@ -162,6 +180,7 @@ describe('an object that other code receives', () => {
 
   it.each([
     'const S = §; external(O); external(L)',
+    'const S = §; set(O); function set(it) { it.P = 7; }',
     'const S = §; start(); function start() { external({ options: O }); }',
     'function start(options = O) { external(options); start; } const S = §; start()',
     'class A { constructor() { external(O); } } const S = §; new A()',
@@ -176,8 +195,8 @@ describe('an object that other code receives', () => {
     'const isSet = O ? O === L : O && 1; L.entries(); L.toSorted(); const S = §',
     "exports.redis?.defineCommand('a', O); const S = §",
   ])('stays exact in %s', (code) => {
-    const { real, shipped } = evaluateWith(code);
-    expect(shipped).toEqual([real]);
+    const { real, shipped, warns } = evaluateWith(code);
+    expect({ shipped, warns }).toEqual({ shipped: [real], warns: false });
   });
 
   it.each([
@@ -195,16 +214,82 @@ describe('an object that other code receives', () => {
     ['external(Object.freeze({ O })); const S = §', 'S'],
     ['const { P, ...rest } = O; external(rest); const S = §', 'S'],
     [`const inner = O.inner; external(O); const S = ${scriptWith('inner.P')}`, 'S'],
-  ])('is not shipped in %s', (code, expression) => {
-    expect(evaluateWith(code, expression)).toMatchObject({ real: expect.stringContaining('7'), shipped: [] });
+    ['external(L); const S = §', 'S'],
+    [`const F = Object.freeze({ inner: { P: 1 } }); external(F); const S = ${scriptWith('F.inner.P')}`, 'S'],
+  ])('is shipped as declared, with a warning, in %s', (code, expression) => {
+    expect(evaluateWith(code, expression)).toEqual({
+      real: expect.stringContaining('7'),
+      shipped: [expect.not.stringContaining('7')],
+      warns: true,
+      isRecognised: true,
+    });
   });
 
-  it('is shipped if that code is ioredis, and otherwise refused with the fix', async () => {
+  const HARMLESS = [
+    'exports.logger?.info({ O, L })',
+    'class A { constructor(options) { this.options = options; } } new A(O)',
+    'class B { set() { this.options.P = 7; this.P = 7; } } O.valueOf()',
+    'const copy = { ...O }; copy.P = 7',
+    'const copy = { ...O, inner: { ...O.inner } }; copy.inner.P = 7',
+    'const copy = [...L]; copy.push(7)',
+    'const read = (it) => it.P; const write = (it) => { it.P = 7; }; read(O); write({})',
+    'const change = (it) => { it = { ...it }; it.P = 7; }; change(O)',
+    'L.reduceRight(Math.max)',
+    'const own = { P: O.P }; own.P = 7',
+    'const set = (O) => { const it = O; it.P = 7; }; set({})',
+  ];
+  const HIDDEN_WRITES = [
+    'external(O)',
+    'external({ L })',
+    'external({ ...O })',
+    'Object.values({ O }).forEach(external)',
+  ];
+  const VISIBLE_WRITES = [
+    'O.P = 7',
+    'delete O.inner.P',
+    'const list = L; list.push(7)',
+    'const { inner } = O; inner.P = 7',
+    'const copy = { ...O }; copy.inner.P = 7',
+    "const set = (it) => Reflect.set(it, 'P', 7); set(O)",
+    'class C { constructor(options) { this.options = options; } set() { this.options.P = 7; } } new C(O).set()',
+  ];
+
+  it('is refused after a visible write, and otherwise shipped, with a warning if the text is wrong', () => {
+    const declared = evaluateWith('const S = §').real;
+    const programs = fc.shuffledSubarray([...HARMLESS, ...HIDDEN_WRITES, ...VISIBLE_WRITES], {
+      maxLength: 4,
+    });
+    fc.assert(
+      fc.property(programs, (blocks) => {
+        const { real, shipped, warns } = evaluateWith(
+          `${blocks.map((block) => `{ ${block}; }`).join(' ')} const S = §`,
+        );
+        const isWritten = blocks.some((block) => VISIBLE_WRITES.includes(block));
+        expect(shipped).toEqual(isWritten ? [] : [declared]);
+        expect(shipped.filter((text) => text !== real && !warns)).toEqual([]);
+      }),
+      { numRuns: 500, seed: 1 },
+    );
+  });
+
+  it('warns with the place and the fix, unless that code is known to read or to write', async () => {
+    const warn = vi.spyOn(console, 'error').mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
     const use = (from: string) =>
-      `import Redis from '${from}'; ${OBJECTS}; new Redis(O); const S = ${SCRIPT};`;
-    enterProject({ 'a.mjs': use('ioredis'), 'b.mjs': use('other') });
-    expect((await readEmbeddedScript({ file: 'a.mjs', name: 'S' }, false)).text).toContain('1:23,4');
-    await expect(readEmbeddedScript({ file: 'b.mjs', name: 'S' }, false)).rejects.toThrow('Object.freeze');
+      `import { Redis } from '${from}'; ${OBJECTS};\nnew Redis(O);\nconst S = ${SCRIPT};`;
+    enterProject({
+      'a.mjs': use('ioredis'),
+      'b.mjs': use('other'),
+      'c.mjs': use('./writer.mjs'),
+      'writer.mjs': 'export function Redis(options) { options.P = 7; }',
+    });
+    const read = (file: string) => readEmbeddedScript({ file, name: 'S' }, false);
+    expect((await read('a.mjs')).text).toContain('1:23,4');
+    expect((await read('b.mjs')).text).toContain('1:23,4');
+    await expect(read('c.mjs')).rejects.toThrow('only known at run time');
+    expect(warn.mock.calls).toEqual([
+      [expect.stringMatching(/^Warning: b\.mjs:2: .* S .*"as const" or Object\.freeze/)],
+    ]);
   });
 });
 
