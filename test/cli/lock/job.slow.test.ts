@@ -1,31 +1,60 @@
 /** The command of `tidelock lock` never outlives its lock, whatever happens to the processes involved. */
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { afterAll, describe, expect, it } from 'vitest';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { ManualWorld } from '../../../src/base/world.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { buildCommandLine, captureOutput, type RunningProcess } from '../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 
 const cli = await buildCommandLine();
-const engine = new Engine();
-const { url } = await engine.listen();
-afterAll(() => engine.close());
+const FILE_CLOCK = new URL('../../support/cli/file-clock.mjs', import.meta.url);
 
-/** A script that prints its process ID, and only stops for SIGKILL. */
-const STUBBORN = 'trap "" TERM; echo pid $$.; exec sleep 50';
-/** Long enough for a loaded machine, in the tests that wait for a lock to expire. */
-const TTL = '4s';
+let world: ManualWorld;
+let engine: Engine;
+let url: string;
+let clockFile: string;
+beforeEach(async () => {
+  world = new ManualWorld();
+  engine = new Engine({ world });
+  ({ url } = await engine.listen());
+  clockFile = join(createTemporaryDirectory(), 'time');
+  advance(0);
+});
+afterEach(() => engine.close());
+
+/** Moves the time of the server, `tidelock lock` and its watchdog, which otherwise stands still. */
+function advance(ms: number): void {
+  world.advance(ms);
+  writeFileSync(`${clockFile}.new`, String(world.nowMs()));
+  renameSync(`${clockFile}.new`, clockFile);
+}
+
+const createEnvironment = () => ({
+  ...process.env,
+  NODE_OPTIONS: `--import ${FILE_CLOCK}`,
+  CLOCK_FILE: clockFile,
+});
+
+/** A script that prints its process ID, and only stops for SIGKILL. It sleeps for as long as a test may take. */
+const STUBBORN = 'trap "" TERM; echo pid $$.; exec sleep 300';
+const TTL_MS = 4000;
+const TTL = `${TTL_MS}ms`;
 
 /** Starts `tidelock lock` as cron would, in its own session. */
 function startLock(name: string, script: string, ...options: string[]): RunningProcess {
   const args = [cli.path, 'lock', name, '--url', url, ...options, '--', 'sh', '-c', script];
-  return captureOutput(spawn(process.execPath, args, { detached: true }), null);
+  const child = spawn(process.execPath, args, { detached: true, env: createEnvironment() });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  return captureOutput(child, null);
 }
 
 /** Runs a bash script with job control in a pseudo-terminal. In it, `$LOCK` runs `tidelock lock`. */
 function startInTerminal(script: string): RunningProcess {
   const env = {
-    ...process.env,
+    ...createEnvironment(),
     SHELL: '/bin/bash',
     REDIS_URL: url,
     LOCK: `${process.execPath} ${cli.path} lock`,
@@ -44,15 +73,28 @@ function stateOf(pid: number): string {
   }
 }
 
-const isAlive = (pid: number) => !['gone', 'Z'].includes(stateOf(pid));
+const isAlive = (pid: number) => !['gone', 'Z', 'X'].includes(stateOf(pid));
 
-async function expectDeadWhenUnlocked(name: string, pid: number): Promise<void> {
-  await until('the lock to be free', () => !isLocked(name));
-  // On a loaded machine, the watchdog may be scheduled late.
-  await until('the command to be dead', () => !isAlive(pid), 2_000);
+/** Stops the clock in the lock's last millisecond until the command is dead, and then lets the lock expire. */
+async function expectDeadBeforeExpiry(name: string, pid: number): Promise<void> {
+  advance(Number(engine.call('PTTL', `lock:{${name}}`)) - 1);
+  await until('the command to be dead', () => !isAlive(pid));
+  expect(isLocked(name)).toBe(true);
+  // A renewal may have been on its way to the server.
+  await until('the lock to expire', () => {
+    advance(TTL_MS);
+    return !isLocked(name);
+  });
 }
 
-describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
+/** Waits until tidelock reports the processes that the command has left. Earlier output is ignored. */
+function waitForBackgroundReport(running: RunningProcess): Promise<void> {
+  let stderr = '';
+  running.process.stderr?.on('data', (chunk) => (stderr += chunk));
+  return until('tidelock to report the child', () => stderr.includes('Keeping the lock'));
+}
+
+describe.runIf(process.platform === 'linux')('tidelock lock', () => {
   it.each([
     ['its process group is killed', -1, 'SIGKILL'],
     ['it dies of a signal that it does not handle', 1, 'SIGALRM'],
@@ -61,20 +103,23 @@ describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
     const running = startLock(signal, `sh -c '${STUBBORN}'; :`, '--ttl', TTL);
     const pid = await pidOf(running);
     process.kill(sign * Number(running.process.pid), signal);
-    await expectDeadWhenUnlocked(signal, pid);
+    await until('the signal to arrive', () => ['gone', 'T'].includes(stateOf(Number(running.process.pid))));
+    await expectDeadBeforeExpiry(signal, pid);
     running.process.kill('SIGCONT');
     expect((await running.waitForExit()).code).toBe(signal === 'SIGSTOP' ? 70 : null);
   });
 
   it('sends SIGTERM and then SIGKILL if it cannot renew the lock', async () => {
     engine.call('ACL', 'SETUSER', 'cut', 'on', '>secret', '~*', '&*', '+@all');
-    const script = 'trap "echo stopping" TERM; sleep 50 & echo pid $$.; wait; exec sleep 50';
-    // The command only has 15% of the TTL to react to SIGTERM.
-    const args = ['lock', 'cut', '--ttl', '8s', '--', 'sh', '-c', script];
-    const running = cli.start(args, '', { REDIS_URL: url.replace('//', '//cut:secret@') });
+    const script = 'trap "echo stopping" TERM; sleep 300 & echo pid $$.; wait; exec sleep 300';
+    url = url.replace('//', '//cut:secret@');
+    const running = startLock('cut', script, '--ttl', TTL);
     const pid = await pidOf(running);
     engine.call('ACL', 'DELUSER', 'cut');
-    await expectDeadWhenUnlocked('cut', pid);
+    advance(0.8 * TTL_MS);
+    await running.waitForOutput(/stopping/);
+    expect(isAlive(pid)).toBe(true);
+    await expectDeadBeforeExpiry('cut', pid);
     expect(await running.waitForExit()).toMatchObject({
       code: 70,
       stdout: expect.stringContaining('stopping'),
@@ -87,7 +132,8 @@ describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
     const main = running.process.pid;
     const children = readFileSync(`/proc/${main}/task/${main}/children`, 'utf8').trim().split(' ');
     process.kill(Number(children.find((child) => Number(child) !== pid)), 'SIGKILL');
-    await expectDeadWhenUnlocked('watchdog', pid);
+    await until('the lock to be released', () => !isLocked('watchdog'));
+    expect(isAlive(pid)).toBe(false);
     expect(await running.waitForExit()).toMatchObject({
       code: 70,
       stderr: expect.stringContaining('watchdog'),
@@ -95,10 +141,10 @@ describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
   });
 
   it("holds the lock until the command's background processes exit, but doesn't wait for a daemon (setsid)", async () => {
-    const script = 'setsid sleep 50 <&- >&- 2>&- & echo pid $!.; exec 3<&0; env -i cat <&3 & exit 3';
+    const script = 'setsid sleep 300 <&- >&- 2>&- & echo pid $!.; exec 3<&0; env -i cat <&3 & exit 3';
     const running = startLock('background', script);
+    await waitForBackgroundReport(running);
     const daemon = await pidOf(running);
-    await until('tidelock to report the child', () => running.process.stderr?.readableDidRead === true);
     expect(isLocked('background')).toBe(true);
     running.process.stdin?.end();
     const stderr = expect.stringContaining('--leave-background');
@@ -108,7 +154,7 @@ describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
   });
 
   it('leaves background processes running with --leave-background', async () => {
-    const running = startLock('leave', 'sleep 50 >&- 2>&- & echo pid $!.', '--leave-background');
+    const running = startLock('leave', 'sleep 300 >&- 2>&- & echo pid $!.', '--leave-background');
     const pid = await pidOf(running);
     expect([(await running.waitForExit()).code, isLocked('leave'), isAlive(pid)]).toEqual([0, false, true]);
     process.kill(pid);
@@ -122,8 +168,9 @@ describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
     const running = startLock(`child${code}`, `sh -c '${worker}'; :`, ...options);
     const pid = await pidOf(running);
     if (name === 'SIGTERM') running.process.kill('SIGTERM');
+    else advance(2000);
+    await waitForBackgroundReport(running);
     await running.waitForOutput(/cleaning/);
-    await until('tidelock to report the child', () => running.process.stderr?.readableDidRead === true);
     expect([isLocked(`child${code}`), isAlive(pid)]).toEqual([true, true]);
     running.process.stdin?.end();
     expect((await running.waitForExit()).code).toBe(code);
@@ -137,7 +184,7 @@ describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
   });
 
   it('lets the command read /dev/tty when stdin is a pipe, and Ctrl+C stops the calling shell script', async () => {
-    const command = 'echo ready; read word </dev/tty; echo got $word.; exec sleep 50';
+    const command = 'echo ready; read word </dev/tty; echo got $word.; exec sleep 300';
     const running = startInTerminal(`echo | $LOCK tty --ttl 10m -- sh -c '${command}'; echo next line`);
     await running.waitForOutput(/ready/);
     running.process.stdin?.write('hello\n');
@@ -148,13 +195,13 @@ describe.runIf(process.platform === 'linux').concurrent('tidelock lock', () => {
   });
 
   it("after Ctrl+Z, kills the command and its orphans when the lock expires, but not the user's shell", async () => {
-    const command = '(trap "" TERM TSTP; sleep 50 & echo pid $!.); sleep 50';
+    const command = '(trap "" TERM TSTP; sleep 300 & echo pid $!.); sleep 300';
     const lock = `$LOCK suspended --ttl ${TTL} -- sh -c '${command}' </dev/null`;
     const running = startInTerminal(`set -m; ${lock}; echo prompt; read line; fg >/dev/null; echo code $?.`);
     const pid = await pidOf(running);
     running.process.stdin?.write('\x1a');
     await running.waitForOutput(/prompt/);
-    await expectDeadWhenUnlocked('suspended', pid);
+    await expectDeadBeforeExpiry('suspended', pid);
     running.process.stdin?.write('\n');
     expect((await running.waitForExit()).stdout).toContain('code 70.');
   });
