@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { brotliCompressSync, constants } from 'node:zlib';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { buildPlayground } from '../../../build/playground.ts';
 import { type PageServer, servePage } from '../../../src/cli/play/page-server.ts';
 import { createRequestHandler } from '../../../src/cli/play/play.ts';
@@ -139,20 +139,36 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
   });
 
   it('stays usable after a script with an infinite loop is stopped or terminated', async () => {
-    // A click would race with the timers that pause the loop and replace the worker, so queue the stop with the run.
+    // The next test loads the page again, without these stubs.
+    onTestFinished(async () => void (await page.goto('about:blank')));
+    // Disable the 5 s timer that replaces a worker which is slow to start, so that only Stop can replace it.
     await page.evaluate(`{
-      const post = Worker.prototype.postMessage;
-      Worker.prototype.postMessage = function (message) {
-        post.call(this, message);
-        if (message.kind !== 'run' || message.input.script !== 'while true do end') return;
-        Worker.prototype.postMessage = post;
-        post.call(this, { kind: 'stop' });
-      };
+      const start = setTimeout;
+      globalThis.setTimeout = (callback, ms, ...args) => (ms >= 5000 ? 0 : start(callback, ms, ...args));
+    }`);
+    // The worker pauses a loop by itself after 5 s. So deliver the stop after the first time slice, and make its clock
+    // count readings instead of real time.
+    const worker = page.workers().at(-1)!;
+    await worker.evaluate(`{
+      const startMs = performance.now();
+      globalThis.readings = 0;
+      performance.now = () => startMs + ++readings;
+      addEventListener('message', ({ data }) => {
+        if (data.kind === 'run' && data.input.script === 'while true do end') onmessage({ data: { kind: 'stop' } });
+      });
     }`);
     await write('while true do end');
     await page.getByText('You stopped the script here.').waitFor();
-    // This script blocks inside a built-in function, so only terminating the worker stops it.
-    await write("return string.rep('x', 1e8):find(('.-'):rep(20) .. 'b')");
+    expect(await worker.evaluate('readings')).toBeGreaterThanOrEqual(50);
+    // Only terminating the worker stops a built-in function. A slow one might return first, so make this one block forever.
+    await worker.evaluate(`{
+      const { repeat } = String.prototype;
+      String.prototype.repeat = function (count) {
+        while (String(this) === 'stuck');
+        return repeat.call(this, count);
+      };
+    }`);
+    await write("return string.rep('stuck', 1000)");
     await page.getByRole('button', { name: 'Stop' }).click();
     await page.getByText('so it was terminated').waitFor();
     await write('return 42');
