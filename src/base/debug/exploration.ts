@@ -17,6 +17,9 @@ export function isLostInExploration(value: string): boolean {
   return Reflect.get(globalThis, LOST_LOCK_KEY)?.(value) === true;
 }
 
+/** A function on `globalThis` during an exploration, to which a `SqlFence` passes its column, as it is written in SQL. */
+export const FENCE_COLUMN_KEY = Symbol.for('tidelock.exploring.fence-column');
+
 /** @param realWorld the prototype through which the calling copy of the package reads real time */
 export type LockCallObserver = (realWorld: object) => ExploredCall;
 

@@ -4,6 +4,7 @@
  * statements of two holders at every isolation level. Works with any driver that supports parameters.
  */
 
+import { FENCE_COLUMN_KEY } from '../../../base/debug/exploration.ts';
 import { checkOneOf } from '../../../base/input/option-value.ts';
 import { warnOnce } from '../../../base/input/warning.ts';
 import { optionNames, warnOfUnknownOptions } from '../../../base/option-name.ts';
@@ -115,6 +116,7 @@ export class SqlFence {
   async enter(fenced: Pick<Fenced, 'token'>, row: SqlRow): Promise<void> {
     assertFenced(fenced);
     warnIfPermit(fenced);
+    Reflect.get(globalThis, FENCE_COLUMN_KEY)?.(this.#column);
     const statement = new Statement(this.#formatPlaceholder);
     statement
       .appendSql(`UPDATE ${checkIdentifier(row.table)} SET ${this.#column} = `)

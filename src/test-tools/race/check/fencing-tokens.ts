@@ -8,22 +8,43 @@ import { mapOutcomeValues, type Outcome } from './outcome.ts';
 const TOKEN = '<token>';
 const isMark = (text: string | undefined): boolean => text === TOKEN || text === `"${TOKEN}"`;
 
-export function maskFencingTokens(outcome: Outcome, { tokens, fenceKeys }: GrantedLocks): Outcome {
+/** Matches a fence's column before the first token, and with one, which may come from an earlier test. */
+const MARK_OR_DEFAULT = /^"?(null|0|\d{15,}|<token>)"?$/;
+
+/** Removes the marks of known fences. Other tokens are only hidden if a fault can take locks away. */
+export function maskFencingTokens(outcome: Outcome, locks: GrantedLocks): Outcome {
+  const { tokens, fenceKeys, fenceColumns } = locks;
   if (tokens.size === 0) return outcome;
-  const masked = mapOutcomeValues(outcome, (text) =>
-    text.replace(/\d{12,}/g, (number) => (tokens.has(number) ? TOKEN : number)),
-  );
+  const mask = (text: string) => text.replace(/\d{12,}/g, (number) => (tokens.has(number) ? TOKEN : number));
+  const masked = locks.areAtomic ? mapOutcomeValues(outcome, mask) : outcome;
   const data = [...masked.data].filter(([name]) => !fenceKeys.has(name.slice(name.indexOf(' ') + 1)));
-  return { ...masked, data: new Map(data), rowChanges: removeRowMarks(masked.rowChanges) };
+  const rowChanges = removeCells(
+    masked.rowChanges,
+    ({ values }, column) =>
+      fenceColumns.has(column.toLowerCase()) && MARK_OR_DEFAULT.test(mask(values[column]!)),
+  );
+  return { ...masked, data: new Map(data), rowChanges };
 }
 
-/** Removes the keys and hash fields that contain only a token. They may be the marks of the application's own fence. */
-export function removePossibleMarks(outcome: Outcome): Outcome {
+/**
+ * Removes the keys, hash fields and cells that contain only a token. They may be the marks of the application's own fence.
+ * @param other the outcome that this one will be compared with
+ */
+export function removePossibleMarks(outcome: Outcome, other: Outcome): Outcome {
   const data = [...outcome.data].flatMap(([name, value]) => {
     const rest = removeKeyMarks(value);
     return rest === undefined ? [] : [[name, rest] as const];
   });
-  return { ...outcome, data: new Map(data) };
+  const marked = [...outcome.rowChanges, ...other.rowChanges].filter(({ values }) =>
+    Object.values(values).some(isMark),
+  );
+  const rowChanges = removeCells(
+    outcome.rowChanges,
+    ({ table, values }, column) =>
+      MARK_OR_DEFAULT.test(values[column]!) &&
+      marked.some((row) => row.table === table && isMark(row.values[column])),
+  );
+  return { ...outcome, data: new Map(data), rowChanges };
 }
 
 /** Returns undefined if the key contains nothing else. */
@@ -34,12 +55,13 @@ function removeKeyMarks(value: KeySnapshot): KeySnapshot | undefined {
   return members.length === 0 ? undefined : { ...value, members, text: `{${members.join(', ')}}` };
 }
 
-function removeRowMarks(changes: readonly RowChange[]): readonly RowChange[] {
-  const holdsMarks = (table: string, column: string) =>
-    changes.some((row) => row.table === table && isMark(row.values[column]));
+function removeCells(
+  changes: readonly RowChange[],
+  matches: (row: RowChange, column: string) => boolean,
+): readonly RowChange[] {
   const rows = changes.map((row) => ({
     ...row,
-    values: Object.fromEntries(Object.entries(row.values).filter(([name]) => !holdsMarks(row.table, name))),
+    values: Object.fromEntries(Object.entries(row.values).filter(([name]) => !matches(row, name))),
   }));
   // A row in which only the mark has changed is now both added and removed.
   const opposites = rows.map((row) => ({ ...row, countDelta: -row.countDelta as 1 | -1 }));

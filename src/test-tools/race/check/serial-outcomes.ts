@@ -144,7 +144,10 @@ export class SerialOutcomes {
     // A call that has done none of its work may still have entered a fence.
     const effects =
       actual.hasCrash || countCalls(serialOutcome) < countCalls(actual)
-        ? compareEffects(removePossibleMarks(actual), removePossibleMarks(serialOutcome))
+        ? compareEffects(
+            removePossibleMarks(actual, serialOutcome),
+            removePossibleMarks(serialOutcome, actual),
+          )
         : compareEffects(actual, serialOutcome);
     for (const difference of effects) {
       const excuse = this.#classifyAllowedDifference(difference, actual, serialOutcome);

@@ -4,7 +4,13 @@ import type { Database, Statement } from '../../intercept/database/query.ts';
 import { Actor } from '../runtime/actor.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { createMongoStore } from './mongo-store.ts';
-import { findUnresetChanges, type RowChange, RowDiffer, removeFenceRows } from './row-changes.ts';
+import {
+  findUnresetChanges,
+  listTokenColumns,
+  type RowChange,
+  RowDiffer,
+  removeFenceRows,
+} from './row-changes.ts';
 import { createSqlStore } from './sql-store.ts';
 import { type DatabaseStore, formatRow, MAX_ROWS_PER_TABLE, type Tables } from './store.ts';
 
@@ -172,6 +178,9 @@ export class Databases {
           this.#runtime.locks.tokens,
         ))
           this.leakedTablesAndColumns.add(name);
+      if (baseline && this.#shouldCompareRows)
+        for (const column of listTokenColumns(baseline, this.#runtime.locks.tokens))
+          this.#runtime.learnFenceColumn(column);
       this.#runtime.seeded.push(() => formatRow([...(baseline?.values() ?? [])]));
     }
   }

@@ -87,6 +87,17 @@ export function removeFenceRows(tables: Tables): Tables {
   );
 }
 
+export function listTokenColumns(tables: Tables, tokens: ReadonlySet<string>): readonly string[] {
+  if (tokens.size === 0) return [];
+  return [...tables.values()]
+    .flatMap(({ rows }) => rows)
+    .flatMap((row) => Object.keys(row).filter((column) => isToken(row[column], tokens)));
+}
+
+function isToken(value: unknown, tokens: ReadonlySet<string>): boolean {
+  return tokens.has(formatRow(value).replaceAll('"', ''));
+}
+
 /** Names the tables and columns in which a schedule's changes, other than fencing tokens, have survived the next `setup`. */
 export function findUnresetChanges(
   { before, after, next }: Readonly<Record<'before' | 'after' | 'next', Tables>>,
@@ -97,7 +108,7 @@ export function findUnresetChanges(
     if (rows.length !== oldRows.length) return [table];
     if (rows.length > MAX_ROWS_PER_TABLE) return [];
     const hasLeaked = (column: string) => {
-      if (rows.some((row) => tokens.has(formatRow(row[column]).replaceAll('"', '')))) return false;
+      if (rows.some((row) => isToken(row[column], tokens))) return false;
       const list = (all: readonly Row[]) =>
         all
           .map((row) => maskCurrentTimestamps(formatRow(row[column])))

@@ -106,6 +106,13 @@ export class RaceRuntime {
     this.setAsideReasons.add(reason);
   }
 
+  /** Restarts the search for a new column, because the outcomes so far still contain it. */
+  learnFenceColumn(column: string): void {
+    const name = column.toLowerCase();
+    this.needsRestart ||= !this.locks.fenceColumns.has(name);
+    this.locks.fenceColumns.add(name);
+  }
+
   run<Result>(context: ActorContext, work: () => Result): Result {
     return this.#storage.run(context, work);
   }

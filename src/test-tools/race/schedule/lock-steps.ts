@@ -12,6 +12,7 @@ import {
   type ExploredClient,
   type ExploredLock,
   type ExploredRequest,
+  FENCE_COLUMN_KEY,
   LOCK_CALL_KEY,
   LOST_LOCK_KEY,
   type LockCallObserver,
@@ -66,6 +67,9 @@ export class LockSteps {
     patches.define(globalThis, LOCK_CALL_KEY, { value: observe });
     const isLost = (value: string) => this.#runtime.locks.losses.some(({ lock }) => lock.value === value);
     patches.define(globalThis, LOST_LOCK_KEY, { value: isLost });
+    const learnColumn = (column: string) =>
+      this.#runtime.learnFenceColumn(column.replace(/^["`[]|["`\]]$/g, ''));
+    patches.define(globalThis, FENCE_COLUMN_KEY, { value: learnColumn });
   }
 
   beginSchedule(): void {

@@ -1,8 +1,9 @@
 /** A stored fencing token is data like any other, unless it is the mark of a fence. */
+import { PGlite } from '@electric-sql/pglite';
 import type { Redis } from 'ioredis';
-import { expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
-import { Redlock, redisFence } from '../../../../src/redlock.ts';
+import { Redlock, redisFence, SqlFence } from '../../../../src/redlock.ts';
 import { connect } from './clients.ts';
 
 const USERS = ['ann', 'bob'];
@@ -13,7 +14,7 @@ it('finds a second claim whose key contains only a token, without any fault', as
     if (await redis.exists(USERS)) return;
     await new Redlock([redis]).using('prize', ({ token }) => redis.set(user, token));
   });
-  await expect(explore({ clients })).rejects.toThrow(/^Race condition: (ann|bob) is <token>/);
+  await expect(explore({ clients })).rejects.toThrow(/^Race condition: (ann|bob) is \d+/);
 });
 
 it('finds a second claim whose hash field contains only a token', async () => {
@@ -50,4 +51,76 @@ it('ignores a redisFence that a successful call only enters in some schedules', 
     await redis.set('ready', 1);
   });
   expect((await explore({ clients, sharesMemory: false })).summary).toBe('all orders');
+});
+
+it('finds a token that overwrites a larger one, without any fault', async () => {
+  const publish = async (redis: Redis) => {
+    await redis.set('latest', await new Redlock([redis]).using('prize', ({ token }) => token));
+  };
+  await expect(explore({ clients: [publish, publish] })).rejects.toThrow(/^Race condition: latest is \d+/);
+});
+
+describe('in a SQL column', async () => {
+  const db = await PGlite.create();
+  afterAll(() => db.close());
+  await db.exec('CREATE TABLE items (name TEXT, amount BIGINT)');
+  const setup = () =>
+    db.exec("DELETE FROM items; INSERT INTO items VALUES ('ann', NULL), ('bob', 0), ('total', 0)");
+  const store = (name: string, amount: number) =>
+    db.query('UPDATE items SET amount = $1 WHERE name = $2', [amount, name]);
+  const MODES = [{ sharesMemory: false }, LOST_LOCK];
+
+  it.each(MODES)('finds a second claim, with %j', async (mode) => {
+    const clients = USERS.map((user) => async (redis: Redis) => {
+      if ((await db.query('SELECT FROM items WHERE amount > 0')).rows.length > 0) return;
+      await new Redlock([redis]).using('prize', ({ token }) => store(user, token));
+    });
+    await expect(explore({ setup, clients, ...mode })).rejects.toThrow(/^Race condition: .*items/);
+  });
+
+  it.each(MODES)('finds a lost update in another row, with %j', async (mode) => {
+    const add = async (redis: Redis) => {
+      await new Redlock([redis]).using('prize', ({ token }) => store('ann', token));
+      const { rows } = await db.query<{ amount: number }>("SELECT amount FROM items WHERE name = 'total'");
+      await store('total', rows[0]!.amount + 1);
+    };
+    await expect(explore({ setup, clients: [add, add], ...mode })).rejects.toThrow(
+      /^Race condition: amount .* is 1,/,
+    );
+  });
+
+  it.each([true, false])(
+    "lets a failed call leave the application's own mark (reset by setup: %s)",
+    async (isReset) => {
+      await setup();
+      const clients = USERS.map(
+        (user) => (redis: Redis) =>
+          new Redlock([redis]).using('accounts', async (lock) => {
+            await store(user, lock.token);
+            lock.ensureValid();
+            await redis.set(user, 'paid');
+          }),
+      );
+      const { summary } = await explore({
+        setup: isReset ? setup : () => store('total', 0),
+        clients,
+        ...LOST_LOCK,
+      });
+      expect(summary).toBe('all orders');
+    },
+  );
+
+  it('ignores a SqlFence that a successful call only enters in some schedules', async () => {
+    const locks = new Redlock([connect()]);
+    const fence = new SqlFence(async (sql, values) => (await db.query(sql, [...values])).affectedRows ?? 0, {
+      column: '"amount"',
+      placeholder: 'dollar',
+    });
+    const clients = USERS.map((name) => async (redis: Redis) => {
+      if (await redis.exists('ready')) return;
+      await locks.using(name, (lock) => fence.enter(lock, { table: 'items', key: { name } }));
+      await redis.set('ready', 1);
+    });
+    expect((await explore({ setup, clients, sharesMemory: false })).summary).toBe('all orders');
+  });
 });
