@@ -24,7 +24,7 @@ export interface Fenced {
  *
  * - `'stale'`: a later holder has entered with a larger token.
  * - `'not-entered'`: the resource has never seen this token. Call `enter` before the first read.
- * - `'missing-row'`: you still hold the lock, but the row that you passed to `SqlFence` doesn't exist.
+ * - `'missing-row'`: you still hold the lock, but the row that you passed to `SqlFence.enter` doesn't exist.
  * - `'foreign-token'`: you still hold the lock, but the resource has a larger token from another Redis, prefix or lock name.
  *   The message says how to reset it.
  *

@@ -128,7 +128,7 @@ export class SqlFence {
       .appendParameter(fenced.token)
       .appendSql(')');
     const count = await this.#run(statement.sql, statement.params);
-    if (!hasMatched(count)) await this.#throwIfMisused(fenced, row, 'stale');
+    if (!hasMatched(count)) await this.#throwIfMisused(fenced, row);
     this.ensure(fenced, row, count);
   }
 
@@ -159,7 +159,6 @@ export class SqlFence {
     appendWhereClause(statement, row);
     const { sql, params } = this.predicate(fenced, statement.params.length + 1);
     const count = await this.#run(`${statement.sql} AND ${sql}`, [...statement.params, ...params]);
-    if (!hasMatched(count)) await this.#throwIfMisused(fenced, row, 'not-entered');
     this.ensure(fenced, row, count);
   }
 
@@ -193,15 +192,15 @@ export class SqlFence {
   }
 
   /**
-   * Finds out why a statement matched no row although its lock is still held.
-   * @param otherwise the reason if the row exists, and has no larger token
+   * Finds out why `enter` matched no row although its lock is still held.
+   * A rejected `update` doesn't need this, because starting over either succeeds or leads here.
    */
-  async #throwIfMisused(fenced: Pick<Fenced, 'token'>, row: SqlRow, otherwise: StaleReason): Promise<void> {
+  async #throwIfMisused(fenced: Pick<Fenced, 'token'>, row: SqlRow): Promise<void> {
     if (!(await isStillHolder(fenced))) return;
     const { token } = fenced;
     const findReason = async (): Promise<StaleReason> => {
       if (await this.#hasRow(row, token)) return 'foreign-token';
-      return (await this.#hasRow(row)) ? otherwise : 'missing-row';
+      return (await this.#hasRow(row)) ? 'stale' : 'missing-row';
     };
     const reason = await findReason().catch(() => 'stale' as const);
     // A later holder may have changed the row since Redis answered.

@@ -24,21 +24,30 @@ beforeEach(forgetWarnings);
 
 describe('SqlFence', () => {
   it.each([
-    ['enter', 'DELETE FROM orders', 'missing-row', 'insert the row first'],
-    ['update', 'DELETE FROM orders', 'missing-row', 'insert the row first'],
-    ['enter', 'UPDATE orders SET fence = 9e15', 'foreign-token', 'set the column fence to NULL'],
-    ['update', 'UPDATE orders SET fence = 9e15', 'foreign-token', 'set the column fence to NULL'],
-    ['update', 'UPDATE orders SET fence = 1', 'not-entered', 'call fence.enter(lock)'],
-  ] as const)('%s after %s gives the reason %s, and changes nothing', async (method, sql, reason, repair) => {
+    ['DELETE FROM orders', 'missing-row', 'insert the row first'],
+    ['UPDATE orders SET fence = 9e15', 'foreign-token', 'set the column fence to NULL'],
+  ] as const)('enter after %s gives the reason %s, and changes nothing', async (sql, reason, repair) => {
     const { db, sqlFence, pod } = setUp();
     const before = db.run(sql).exec('SELECT * FROM orders');
-    await expect(sqlFence[method](await pod().acquire('a'), ROW, { note: 'x' })).rejects.toMatchObject({
+    await expect(sqlFence.enter(await pod().acquire('a'), ROW)).rejects.toMatchObject({
       name: 'StaleToken',
       reason,
       message: expect.stringContaining(repair),
     });
     expect(db.exec('SELECT * FROM orders')).toEqual(before);
   });
+
+  it.each(['DELETE FROM orders', 'UPDATE orders SET fence = 9e15', 'UPDATE orders SET fence = NULL'])(
+    'update after %s is stale, and sends nothing that could fire a trigger',
+    async (sql) => {
+      const { db, sqlFence, pod, statements } = setUp();
+      const lock = await pod().acquire('a');
+      await sqlFence.enter(lock, ROW);
+      db.run(sql);
+      await expect(sqlFence.update(lock, ROW, { note: 'x' })).rejects.toMatchObject({ reason: 'stale' });
+      expect(statements).toHaveLength(2);
+    },
+  );
 
   it.each([{}, { fault: 'refused' } as const])(
     'sends no more SQL for an overtaken holder whose link to Redis is %j',
