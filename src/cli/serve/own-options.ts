@@ -2,6 +2,7 @@
  * Separates the options of `tidelock serve` from redis-server's directives before commander sees them. Commander doesn't
  * know where a directive's values end, so it would read the ACL rule `-acl` as `-a cl`.
  */
+import { isIP } from 'node:net';
 import type { Option } from 'commander';
 import { isDirectiveName } from './setting.ts';
 
@@ -28,8 +29,8 @@ const COMMAND_DIRECTIVES: ReadonlySet<string> = new Set(['user', 'rename-command
 interface SplitArguments {
   readonly own: string[];
   readonly others: string[];
-  /** A setting with a value such as `-asecret`, which may have been meant as the password. */
-  readonly ambiguousSetting?: string | undefined;
+  /** A value in `others`, such as `-asecret`, which may have been meant as the password. */
+  readonly ambiguous?: { readonly setting: string; readonly index: number } | undefined;
 }
 
 export function splitOwnOptions(args: readonly string[], options: readonly Option[]): SplitArguments {
@@ -37,7 +38,7 @@ export function splitOwnOptions(args: readonly string[], options: readonly Optio
   const others: string[] = [];
   const directives: string[] = [];
   let valuesLeft = 0;
-  let ambiguousSetting: string | undefined;
+  let ambiguous: SplitArguments['ambiguous'];
   for (let at = 0; at < args.length; at++) {
     const argument = args[at]!;
     if (argument === '--' && directives.length === 0)
@@ -51,7 +52,8 @@ export function splitOwnOptions(args: readonly string[], options: readonly Optio
       valuesLeft = directive?.valuesLeft ?? valuesLeft - 1;
       others.push(argument);
       const name = directives.at(-1) ?? '';
-      if (found?.option.name() === 'requirepass' && !COMMAND_DIRECTIVES.has(name)) ambiguousSetting = name;
+      if (found?.option.name() === 'requirepass' && !COMMAND_DIRECTIVES.has(name) && !isIP(argument.slice(1)))
+        ambiguous = { setting: name, index: others.length - 1 };
       continue;
     }
     const next = found.option.required && found.value === undefined ? args.slice(++at, at + 1) : [];
@@ -62,12 +64,14 @@ export function splitOwnOptions(args: readonly string[], options: readonly Optio
     if (setting !== undefined && directives.includes('include') && !directives.includes(setting))
       others.push(`--${setting}=${found.value ?? next[0]}`);
   }
-  return { own, others, ambiguousSetting };
+  return { own, others, ambiguous };
 }
 
-/** `-p7000`, `-h0.0.0.0` and `-s/run/redis.sock` end a list of any length, because they are neither ACL rules nor addresses. */
+/** `-p7000`, `-h0.0.0.0` and `-sredis.sock` end a list of any length, because they are neither ACL rules nor addresses. */
 function isValue(argument: string, valuesLeft: number): boolean {
-  return Number.isFinite(valuesLeft) ? valuesLeft > 0 : !/^-(p\d+$|h\d+(\.\d+){3}$|s[^|]*\/)/.test(argument);
+  return Number.isFinite(valuesLeft)
+    ? valuesLeft > 0
+    : !/^-(p\d+$|h\d+(\.\d+){3}$|s[^|]*(\/|\.sock$))/.test(argument);
 }
 
 function findOption(

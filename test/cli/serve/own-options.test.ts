@@ -10,6 +10,9 @@ it.each([
   ['--bind 127.0.0.1 -host -p7000', { port: 7000 }, '--bind 127.0.0.1 -host'],
   ['--user app on -h0.0.0.0', { host: '0.0.0.0' }, '--user app on'],
   ['--bind ::1 -s/run/redis.sock', { unixsocket: '/run/redis.sock' }, '--bind ::1'],
+  ['--bind ::1 -sredis.sock', { unixsocket: 'redis.sock' }, '--bind ::1'],
+  ['--bind ::1 -abcd::1', {}, '--bind ::1 -abcd::1'],
+  ['-a secret --bind ::1 -app', { requirepass: 'secret' }, '--bind ::1 -app'],
   ['--bind ::1 -a secret', { requirepass: 'secret' }, '--bind ::1'],
   ['--masterauth -abc -a -abc', { requirepass: '-abc' }, '--masterauth -abc'],
   ['--dir data -asecret', { requirepass: 'secret' }, '--dir data'],
@@ -24,7 +27,6 @@ it.each([
 });
 
 it.each([
-  ['bind', '--bind 0.0.0.0 -asecret'],
   ['logfile', '--logfile -asecret'],
   ['masterauth', '--masterauth -asecret --dir data'],
 ])('refuses a value of --%s that may be the only password, without printing it', (name, line) => {
@@ -32,5 +34,16 @@ it.each([
   let output = '';
   serve.exitOverride().configureOutput({ writeErr: (text) => (output += text) });
   expect(() => serve.parseOptions(line.split(' '))).toThrow(`a password or a value of --${name}`);
+  expect(output).not.toContain('secret');
+});
+
+it('reads -asecret after --bind as the password, and warns without printing it', () => {
+  const serve = createProgram('serve').commands[0]!;
+  let output = '';
+  serve.configureOutput({ writeErr: (text) => (output += text) });
+  const { unknown } = serve.parseOptions('--bind 127.0.0.1 -asecret --dir data'.split(' '));
+  expect(unknown.join(' ')).toBe('--bind 127.0.0.1 --dir data');
+  expect(serve.opts()).toEqual({ requirepass: 'secret' });
+  expect(output).toContain('has set the password');
   expect(output).not.toContain('secret');
 });
