@@ -20,6 +20,9 @@ export function isLostInExploration(value: string): boolean {
 /** A function on `globalThis` during an exploration, to which a `SqlFence` passes its column, as it is written in SQL. */
 export const FENCE_COLUMN_KEY = Symbol.for('tidelock.exploring.fence-column');
 
+/** A function on `globalThis` during an exploration, which is called for each script that an instance runs directly on an `Engine`. */
+export const ENGINE_SCRIPT_KEY = Symbol.for('tidelock.exploring.engine-script');
+
 /** @param realWorld the prototype through which the calling copy of the package reads real time */
 export type LockCallObserver = (realWorld: object) => ExploredCall;
 

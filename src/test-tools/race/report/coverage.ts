@@ -10,6 +10,8 @@ const REUSED_SETUP_WARNING =
   '`setup` does something different each time, so the Redis data of one call was used for all schedules. Make `setup` repeatable, so that it can reset your variables too';
 const NO_WRITES_WARNING =
   'no caller changed anything in any schedule, so they may never reach the code that you want to test. Check the rows that `setup` creates. If they have to be due, date them a minute back, because `Date` stands still while the clock of the database runs on';
+const OWN_ENGINE_ERROR =
+  "Nothing was checked: your Redlock uses an `Engine`, which the explorer can't reset or take a lock from. In this test, pass it `new Redis(engine.ioredis())` or another Redis client instead";
 const LOST_LOCK_WARNINGS = {
   'no loss':
     "no caller lost a lock, because none ran a step or slept while it held a tidelock lock. For another library's lock, or that of tidelock-redlock 0.11 or older, use the `expiry` fault",
@@ -58,12 +60,15 @@ export function listBlindSpots(runner: Runner): readonly string[] {
 
 /** @throws Error if the test checked nothing, so that it couldn't have found a race */
 export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): SearchCaveats {
-  const { databases } = runner.sandbox;
+  const { databases, runtime } = runner.sandbox;
+  const losesLocks = runner.scenario.faults.includes('lost lock');
+  // The other caveats would only be symptoms of this.
+  if (losesLocks && runtime.locks.usesOwnEngine) throw new Error(OWN_ENGINE_ERROR);
   const blindSpots = [
     coverage.collision && describeCollision(coverage.collision),
     ...listBlindSpots(runner),
     runner.callerFailures.coverageWarning,
-    runner.scenario.faults.includes('lost lock') && LOST_LOCK_WARNINGS[runner.sandbox.runtime.locks.coverage],
+    losesLocks && LOST_LOCK_WARNINGS[runtime.locks.coverage],
     !databases.isEmpty && !databases.hasSeenRowChange && !runner.hasWritten && NO_WRITES_WARNING,
   ].filter((each) => typeof each === 'string');
   const unshared = describeUnsharedData(runner);

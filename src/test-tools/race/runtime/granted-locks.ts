@@ -26,6 +26,8 @@ export class GrantedLocks {
   areAtomic = false;
   /** Set while the requests of a lock client bypass the scheduler. They add their keys to the footprint of `step`. */
   protocol: { readonly step: Step; hasReturned: boolean } | undefined;
+  /** Whether a caller's lock client has an `Engine` among its servers. */
+  usesOwnEngine = false;
   /** The furthest that any schedule has got. */
   coverage: 'no loss' | 'no successor' | 'taken over' = 'no loss';
   /** Whether a step after a takeover has depended on who holds a lock, as `tryAcquire` does (see schedule/lock-faults.ts). */

@@ -20,7 +20,7 @@ import type { Sandbox } from './sandbox.ts';
 import type { MemoryModel } from './step-choices.ts';
 
 const OWN_SERVER_REASON =
-  "a lock isn't stored on the explorer's server, so it couldn't be given to another caller. Pass your Redlock a Redis client instead of an `Engine`";
+  "a lock isn't stored on the explorer's server, so it couldn't be given to another caller. Pass your Redlock an ioredis or node-redis client";
 
 export type LossMove = Extract<Move, { kind: 'lost lock' }>;
 

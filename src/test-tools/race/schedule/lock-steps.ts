@@ -8,6 +8,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { fromText } from '../../../base/bytes.ts';
 import {
+  ENGINE_SCRIPT_KEY,
   type ExploredCall,
   type ExploredClient,
   type ExploredLock,
@@ -70,6 +71,11 @@ export class LockSteps {
     const learnColumn = (column: string) =>
       this.#runtime.learnFenceColumn(column.replace(/^["`[]|["`\]]$/g, ''));
     patches.define(globalThis, FENCE_COLUMN_KEY, { value: learnColumn });
+    const onEngineScript = () => {
+      const { locks, originActor } = this.#runtime;
+      locks.usesOwnEngine ||= locks.protocol !== undefined && locks.protocol.step.actor === originActor;
+    };
+    patches.define(globalThis, ENGINE_SCRIPT_KEY, { value: onEngineScript });
   }
 
   beginSchedule(): void {

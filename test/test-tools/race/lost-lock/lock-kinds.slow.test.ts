@@ -152,8 +152,13 @@ it("passes a MemoryFence that `setup` doesn't reset", async () => {
 it.each<readonly [string, Locker, number, string]>([
   ['no lock', () => (work) => work(), 2, 'no caller lost a lock'],
   [
-    'a lock on an Engine',
-    () => (work) => new Redlock([new Engine()]).using('it', work),
+    'a lock on an instance of its own',
+    () => (work) => {
+      const engine = new Engine();
+      return new Redlock([
+        (script, keys, args) => engine.call('EVAL', script.source, keys.length, ...keys, ...args),
+      ]).using('it', work);
+    },
     1,
     "isn't stored on the explorer's server",
   ],
@@ -163,6 +168,18 @@ it.each<readonly [string, Locker, number, string]>([
 ])('is incomplete with %s', async (_, locker, callerCount, reason) => {
   const clients = Array(callerCount).fill((redis: Redis) => locker(redis)(() => redis.incr('total')));
   expect(await warningOf({ clients, ...LOST_LOCK })).toContain(reason);
+});
+
+it.each([
+  ['its only server', () => [new Engine()]],
+  ['the first server of a quorum', () => [new Engine(), connect({ port: 1 }), connect({ port: 2 })]],
+  ['the last server of a quorum', () => [connect({ port: 1 }), connect({ port: 2 }), new Engine()]],
+])('fails instead of missing the bug if a Redlock has an Engine as %s', async (_, createServers) => {
+  const locks = new Redlock(createServers());
+  const add = (redis: Redis) => locks.using('it', () => count(redis));
+  expect(await reportOf({ clients: [add, add], ...LOST_LOCK })).toMatch(
+    /^Nothing was checked: your Redlock uses an `Engine`/,
+  );
 });
 
 it.each<readonly [string, LockOptions, () => LockOptions, string]>([
