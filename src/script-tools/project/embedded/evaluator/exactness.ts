@@ -9,25 +9,20 @@ import type { SourceModule } from '../source/source-file.ts';
 import { findLastAtOrBefore } from '../source/text.ts';
 import type { Token } from '../source/token.ts';
 import { findEnclosingBracket, indexAfterClosingBracket } from '../source/token-range.ts';
-import { isBinding, shadowsDeclaration } from './binding.ts';
-import { mayRunBefore, runsOnLoad } from './execution-order.ts';
 import {
-  type Change,
-  findChangesAt,
   findClassBody,
   isAssigned,
-  isMutation,
   isNewInstance,
   isProperty,
   isReference,
   isSameVariable,
-  narrowChanges,
   offsetOf,
-  pickWorstChange,
-  REPLACED,
   readAccess,
-  weakenChange,
-} from './mutation.ts';
+} from './access.ts';
+import { isBinding, shadowsDeclaration } from './binding.ts';
+import { type Change, isMutation, narrowChanges, pickWorstChange, REPLACED, weakenChange } from './change.ts';
+import { mayRunBefore, runsOnLoad } from './execution-order.ts';
+import { findChangesAt } from './mutation.ts';
 import { readKey } from './object-literal.ts';
 
 const indexOf = ({ tokens }: SourceModule, offset: number): number =>

@@ -3,8 +3,9 @@ import { type Declaration, type TokenPosition, textOf } from '../source/declarat
 import { languageOf } from '../source/host-language.ts';
 import { SourceModule, type SourceModules } from '../source/source-file.ts';
 import type { Fragment, SourceFile } from '../source/text.ts';
+import { applyChanges, type Change } from './change.ts';
 import { findFieldChanges, findImportChanges, findVariableChanges, isExported } from './exactness.ts';
-import { applyChanges, type Change, findArgumentWrites } from './mutation.ts';
+import { findArgumentWrites } from './mutation.ts';
 import {
   concatenate,
   type Evaluator,

@@ -1,0 +1,71 @@
+/** A possible change to a value, and its effect on what the evaluator knows. */
+import type { TokenPosition } from '../source/declaration.ts';
+import type { SourceModule } from '../source/source-file.ts';
+import type { FilePlace } from '../source/text.ts';
+import { offsetOf, type Path } from './access.ts';
+import type { Call } from './callee.ts';
+import type { Evaluator, Value } from './value.ts';
+
+export interface Change {
+  /** A `write` replaces the value at `path`. An `escape` hands it to other code, and a `call` runs an array mutator on it. */
+  readonly kind: 'write' | 'escape' | 'call';
+  readonly path: Path;
+  /** The place to warn about. Only an escape has one, and a change that probably concerns another object. */
+  readonly place?: FilePlace;
+  /** The call that receives an escaping value as an argument. */
+  readonly call?: Call | undefined;
+}
+
+export const REPLACED: readonly Change[] = [{ kind: 'write', path: [] }];
+
+/** Doubts the parts of a value that the changes can reach. */
+export function applyChanges(value: Value, changes: readonly Change[], evaluator: Evaluator): Value {
+  const isObject = value.kind === 'members' || value.kind === 'list';
+  const cause = pickWorstChange(
+    changes.filter(({ kind, path }) => {
+      if (kind === 'write') return path.length === 0 || value.kind === 'list';
+      if (path.length > 0) return false;
+      return kind === 'call' ? value.kind === 'list' : isObject && value.immutability === undefined;
+    }),
+  );
+  const checked = cause === undefined ? value : evaluator.doubt(value, cause.place);
+  if (checked.kind !== 'members' || changes.length === 0) return checked;
+  const possible = changes.filter(({ kind }) => kind !== 'escape' || checked.immutability !== 'deep');
+  return {
+    ...checked,
+    getMember: (name) => applyChanges(checked.getMember(name), narrowChanges(possible, name), evaluator),
+  };
+}
+
+/** Prefers a change that refuses a script to one that only warns. */
+export const pickWorstChange = (changes: readonly Change[]): Change | undefined =>
+  changes.find(({ place }) => place === undefined) ?? changes[0];
+
+/** Returns the changes of an object that concern one of its properties. */
+export function narrowChanges(changes: readonly Change[], name: string): readonly Change[] {
+  return changes
+    .filter(({ kind, path }) => (path[0] ?? name) === name && (kind !== 'call' || path.length > 0))
+    .map((change) => ({
+      ...change,
+      path: change.path.slice(1),
+      call: change.path.length > 0 ? change.call : undefined,
+    }));
+}
+
+export const prefixChanges = (path: Path, changes: readonly Change[]): readonly Change[] =>
+  changes.map((change) => ({ ...change, path: [...path, ...change.path] }));
+
+export function escapeAt({ file }: SourceModule, position: TokenPosition, path: Path): Change {
+  return { kind: 'escape', path, place: file.positionOf(offsetOf(position)) };
+}
+
+/** Replacing a container's own properties or elements doesn't change the values that were put into it. */
+export const reachesContents = ({ kind, path }: Change): boolean =>
+  kind === 'escape' || path.length > (kind === 'write' ? 1 : 0);
+
+export const isMutation = ({ kind }: Change): boolean => kind !== 'escape';
+
+/** Turns a change that probably concerns another object into a warning. */
+export function weakenChange(module: SourceModule, use: TokenPosition, { kind, path }: Change): Change {
+  return { ...escapeAt(module, use, path), kind };
+}
