@@ -9,7 +9,7 @@ const TOKEN = '<token>';
 const isMark = (text: string | undefined): boolean => text === TOKEN || text === `"${TOKEN}"`;
 
 /** Matches a fence's column before the first token, and with one, which may come from an earlier test. */
-const MARK_OR_DEFAULT = /^"?(null|0|\d{15,}|<token>)"?$/;
+const MARK_OR_DEFAULT = /^"?(null|0|\d{14,}|<token>)"?$/;
 
 /** Removes the marks of known fences. Other tokens are only hidden if a fault can take locks away. */
 export function maskFencingTokens(outcome: Outcome, locks: GrantedLocks): Outcome {

@@ -110,7 +110,10 @@ describe('in a SQL column', async () => {
     },
   );
 
-  it('ignores a SqlFence that a successful call only enters in some schedules', async () => {
+  it.each([
+    { name: 'no token', seed: async () => {} },
+    { name: "an earlier test's token", seed: () => db.exec('UPDATE items SET amount = 10000000000001') },
+  ])('ignores a SqlFence that is only entered in some schedules, in rows with $name', async ({ seed }) => {
     const locks = new Redlock([connect()]);
     const fence = new SqlFence(async (sql, values) => (await db.query(sql, [...values])).affectedRows ?? 0, {
       column: '"amount"',
@@ -121,6 +124,10 @@ describe('in a SQL column', async () => {
       await locks.using(name, (lock) => fence.enter(lock, { table: 'items', key: { name } }));
       await redis.set('ready', 1);
     });
-    expect((await explore({ setup, clients, sharesMemory: false })).summary).toBe('all orders');
+    const reset = async () => {
+      await setup();
+      await seed();
+    };
+    expect((await explore({ setup: reset, clients, sharesMemory: false })).summary).toBe('all orders');
   });
 });
