@@ -4,7 +4,7 @@
  * and `DropInLock`. Never edit or rebuild them.
  */
 import type * as dropIn from '../../../../src/node-redlock.ts';
-import type { Redlock } from '../../../../src/redlock.ts';
+import type { Redlock, transactionFence } from '../../../../src/redlock.ts';
 
 /** The bundles have no types of their own, so they borrow the current ones. */
 interface Release {
@@ -14,6 +14,10 @@ interface Release {
 interface ReleaseWithDropIn extends Release {
   readonly DropIn: typeof dropIn.Redlock;
   readonly DropInLock: typeof dropIn.Lock;
+}
+
+interface ReleaseWithFence extends ReleaseWithDropIn {
+  readonly transactionFence: typeof transactionFence;
 }
 
 const load = <T extends Release>(version: string): Promise<T> => import(`./${version}.mjs`);
@@ -32,7 +36,8 @@ export const RELEASES = {
   '0.8.0': await load<ReleaseWithDropIn>('0.8.0'), // 1edd065e
   '0.9.0': await load<ReleaseWithDropIn>('0.9.0'), // 2ccf2a09
   '0.10.0': await load<ReleaseWithDropIn>('0.10.0'), // c2efc109
-  '0.11.0': await load<ReleaseWithDropIn>('0.11.0'),
+  '0.11.0': await load<ReleaseWithDropIn>('0.11.0'), // e4d96fe6
+  '0.12.0': await load<ReleaseWithFence>('0.12.0'),
 };
 
 /** The manual of 0.7 told operators to announce a move with this script. Its argument is a number of seconds. */

@@ -26,6 +26,7 @@ import {
 } from '../../../../../src/redlock.ts';
 import { advanceUntilSettled, createTrueClock, serviceFixture } from '../../../../support/redlock/quorum.ts';
 import { captureWarnings } from '../../../../support/warnings.ts';
+import { RELEASES } from '../../released/index.ts';
 import { type Glue, TABLES, tryEveryPause } from './pauses.ts';
 
 type Options = TransactionFenceOptions<Transaction>;
@@ -178,6 +179,24 @@ describe('enter', () => {
     const lock = await createLocks().acquire('a');
     await lock.release();
     await expect(fence.enter(lock)).rejects.toThrow('you no longer hold the lock');
+  });
+
+  it('shares its table with 0.12, and each version shuts out the other', async () => {
+    const engine = new Engine();
+    const released = RELEASES['0.12.0'];
+    const releasedLocks = new released.Redlock([engine], { ttlMs: 120_000 });
+    onTestFinished(() => releasedLocks.close());
+    const enterReleased = () =>
+      releasedLocks.using('a', (lock) => released.transactionFence(glue).enter(lock));
+
+    const first = await enterReleased();
+    const second = await createLocks([engine]).using('a', (lock) => fence.enter(lock));
+    await expect(first.transaction(write)).rejects.toMatchObject({ reason: 'stale' });
+    await second.transaction(write);
+    const third = await enterReleased();
+    await expect(second.transaction(write)).rejects.toMatchObject({ reason: 'stale' });
+    await third.transaction(write);
+    expect(await countWrites()).toBe(2);
   });
 
   it('writes the stored format, whatever the name contains', async () => {

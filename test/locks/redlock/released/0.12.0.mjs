@@ -1,0 +1,1898 @@
+/** The lock client of tidelock 0.12.0, as frozen by `npm run record`. Don't edit it. */
+var uh=Object.defineProperty;var mh=(n,e)=>{for(var t in e)uh(n,t,{get:e[t],enumerable:!0})};function Pl(n){return n.includes("://")||/^[^:]*:.*@/s.test(n)}function Il(n){for(let e of[n,n.lastNodeError]){let{command:t}=Object(e);/^(auth|hello)$/i.test(String(t?.name))&&Reflect.set(Object(e),"command",{...t,args:["***"]})}return n}var Ll=/, with args beginning with: .*/;function Nl(n){let{lastNodeError:e,origin:t,previousErrors:r}=n;for(let o of[n,e,t,r].flat().map(Object))if(o.command?.args!==void 0&&Reflect.set(o,"command",{name:o.command.name,args:["***"]}),o.args!==void 0&&Reflect.set(o,"args",["***"]),!!Ll.test(o.message))for(let s of["stack","message"])Reflect.set(o,s,String(o[s]).replace(Ll,""))}var ql=new Set;function me(n,e,t){process.emitWarning(e,{type:"TidelockWarning",code:n,...t!==void 0&&{detail:t}})}function W(n,e,t){ql.has(e)||(ql.add(e),me(n,e,t))}function Oe(n){W("TIDELOCK_IGNORED_OPTION",n)}function At(n){if(typeof n=="string")return Pl(n)?"a URL":`the string '${n}'`;if(typeof n=="bigint")return`${n}n`;if(typeof n=="function")return"a function";if(typeof n!="object"||n===null)return String(n);if(Array.isArray(n))return"an array";let e=Object.prototype.toString.call(n).slice(8,-1);return e==="Date"&&Number.isNaN(Number(n))?"an invalid Date":e==="Object"?"an object":`${/^[AEIO]/.test(e)?"an":"a"} ${e}`}function nt(n,e,t){return`${n} must be ${e}, got ${At(t)}`}function Or(n,e){if(typeof e=="boolean")return e;throw new TypeError(nt(n,"true or false",e))}function Vl(n){for(let[e,t]of Object.entries(n))typeof(t??!1)!="boolean"&&Oe(nt(e,"true or false",t))}function Dn(n,e){if(typeof e=="function")return e;throw new TypeError(nt(n,"a function",e))}function Xt(n,e,t){if(t.includes(e))return e;throw new TypeError(nt(n,`one of ${t.join(", ")}`,e))}function N(n,e,t,r){if(Number.isInteger(e)&&e>=t&&e<=r)return e;throw new RangeError(nt(n,`a whole number from ${t} to ${r}`,e))}function rt(n,e,t,r){if(typeof e=="number"&&e>=t&&e<=r)return e;throw new RangeError(nt(n,`a number from ${t} to ${r}`,e))}var fh=.3333333333333333;function Dl(n,e,t){let o=Object.hasOwn(t,n)?n:hh(n,[...e,...Object.keys(t)]);if(o===void 0)return e.length===0?"it accepts no options":`valid options are ${e.join(", ")}`;let s=e.includes(o)?o:t[o];return e.includes(s)?`did you mean '${s}'?`:s}function hh(n,e){let t=Fl(n);if(t===""||t.length>64)return;let r,o=Number.POSITIVE_INFINITY;for(let s of e){let i=ph(t,Fl(s));i>=o||(o=i,r=s)}return r}function Fl(n){return n.replace(/[^a-z0-9]/gi,"").toLowerCase()}function ph(n,e){let t=n.length<e.length?n:e,r=n.length<e.length?e:n;if(t.length>=3&&r.startsWith(t))return(r.length-t.length)/r.length;let o=Math.max(1,r.length*fh);if(r.length-t.length>o)return Number.POSITIVE_INFINITY;let s=0;for(let a=0;a<r.length;a++)if(!t.includes(r.charAt(a))&&++s>o)return Number.POSITIVE_INFINITY;let i=yh(n,e);return i<=o?i/r.length:Number.POSITIVE_INFINITY}function yh(n,e){let t=[],r=Array.from({length:e.length+1},(o,s)=>s);for(let o=1;o<=n.length;o++){let s=[o];for(let i=1;i<=e.length;i++){let a=n[o-1]===e[i-1]?0:1,l=Math.min(Bn(r,i)+1,Bn(s,i-1)+1,Bn(r,i-1)+a);o>1&&i>1&&n[o-1]===e[i-2]&&n[o-2]===e[i-1]&&(l=Math.min(l,Bn(t,i-2)+1)),s.push(l)}t=r,r=s}return Bn(r,e.length)}function Bn(n,e){return n[e]}function Lt(n,e,t){let[r]=Bl(n,e,t);if(r!==void 0)throw new TypeError(r)}function Ae(n,e,t){for(let r of Bl(n,e,t))Oe(r)}function Bl(n,e,{ownerName:t,aliases:r={}}){return n===void 0?[]:typeof n!="object"||n===null||Array.isArray(n)?[`${t} takes an object of options, not ${gh(n)}`]:Object.keys(n).filter(o=>!e.includes(o)&&Reflect.get(n,o)!==void 0).map(o=>`${t} has no option '${o}': ${Dl(o,e,r)}`)}function he(n){return Object.keys(n)}function gh(n){return n===null?"null":Array.isArray(n)?"an array":typeof n=="number"?String(n):`a ${typeof n}`}var kh=64;function hi(n,e={},t){if(Ae(e,["dataLoss","amnesia"],{ownerName:"tolerate"}),N("instances",n,1,kh),e.dataLoss!==void 0&&e.amnesia!==void 0)throw new TypeError("tolerate.amnesia is the former name of tolerate.dataLoss: pass only dataLoss");let r=e.amnesia===void 0?"dataLoss":"amnesia",o=e[r]??0;N(`tolerate.${r}`,o,0,n-1);let s=Math.ceil((n+o+1)/2),i=t??s;if(N("quorum",i,1,n),i<s)throw new RangeError(`a quorum of ${i} of ${n} would let two clients hold the same lock: it must be at least ${s}`);return{instances:n,votes:i,mayBeSilent:n-i,mayForget:2*i-n-1}}function E({votes:n},e){return e>=n}function Ke(n){return n.instances-n.votes+1}function g(n){if(typeof n!="object"||n===null||Array.isArray(n))return!1;if(n instanceof Error)return!0;let e=Object.prototype.toString.call(n);return e==="[object Error]"||e==="[object DOMException]"}function K(n){try{return n()}catch{return}}function pe(n,e){let t=Symbol.for(`tidelock.${e}`);Object.defineProperty(n.prototype,t,{value:!0}),Object.defineProperty(n,Symbol.hasInstance,{value(r){return this!==n?Function.prototype[Symbol.hasInstance].call(this,r):typeof r=="object"&&r!==null&&t in r}})}var bh={restarted:"has restarted",promoted:"has been promoted from a replica",moved:"has taken over this hash slot",emptied:"has lost its data",unsure:"may have restarted or failed over"};function Wn(n){switch(n.kind){case"granted":return`granted with token ${n.token}`;case"held":return n.pttlMs<0?"held without a TTL":`${wh[n.by??"one"]} for ${n.pttlMs} ms more`;case"released":return"already released";case"lost":return"doesn't have this lock";case"amnesiac":return"is new or has lost its data, and hasn't joined the quorum yet";case"quarantined":return n.isTakingOver?`is taking over from another server, and its grace period lasts ${n.leftMs} ms more`:`${bh[n.why??"unsure"]}, and its grace period lasts ${n.leftMs} ms more`;case"unrecovered":return"is recovering its fencing counters";case"down":return`down: ${n.cause.message}`;case"timed-out":return`no answer within ${n.afterMs} ms`}}var wh={one:"held",readers:"held by readers","waiting-writer":"reserved for a waiting writer"};var Ar=class{clientId;#e;#t=0;constructor(e,t){this.#e=t,this.clientId=e.randomName(12)}nextName(){return`${this.clientId}-${++this.#t}`}next(e){let t=e===this.#e||e===""?"":`~${this.#e}`;return`${this.nextName()}${t}@${e}`}};function Lr(n){return Number(/(\d+)[~@]/.exec(n)?.[1])}function ot(n){let e=n.indexOf("@");return e<0?n:n.slice(0,e)}function Pr(n){return n.replace("-","-p")}function Ir(n){return`r${n}`}function pi(n){return yi(n.slice(ot(n).length+1))}function zt(n,e){let t=pi(n),[,r]=ot(n).split("~"),[,o,s]=/^(.*):(\d+)$/s.exec(r===void 0?t:yi(r))??[];return{label:t,host:o,pid:s===void 0?void 0:Number(s),remainingMs:e<0?Number.POSITIVE_INFINITY:Math.ceil(e)}}function Wl({host:n,pid:e},t){return`${n}:${e}`===yi(t)}function Ul({label:n,host:e,pid:t,remainingMs:r}){let s=[...n!==""&&n!==`${e}:${t}`?[JSON.stringify(n)]:[],...e===void 0?[]:[`process ${t} on ${JSON.stringify(e)}`]],i=Number.isFinite(r)?`${(r/1e3).toFixed(1)} s left`:"no TTL";return`The holder is ${s.join(", ")||"unnamed"}, with ${i}`}function yi(n){return n.replace(/(%[0-9a-f]{2})+/g,e=>Buffer.from(e.replaceAll("%",""),"hex").toString())}var x=class n extends Error{static{pe(n,"LockUnavailable")}resources;reason;verdicts;quorum;attempts;isContention;isClosing;holder;constructor(e){let t=Zt(e),r=t?void 0:e.verdicts.map(vh).find(Boolean),{missing:o=[],advice:s=[]}=e,i=`A new quorum starts when all instances have answered once, and these have not: ${o.join("; ")}`,a=t?e.holder:void 0;super([Sh(e,t),...a?[Ul(a)]:[],...o.length>0?[i]:s].join(". "),r&&{cause:r}),this.isContention=t,this.isClosing=e.isClosing??!1,this.holder=a,this.name="LockUnavailable",this.resources=e.resources,this.reason=e.reason,this.verdicts=e.verdicts,this.quorum=e.quorum,this.attempts=e.attempts}},H=class n extends Error{static{pe(n,"LockLost")}resources;reason;atMs;verdicts;constructor(e){super(`the lock on ${e.resources.join(", ")} ${e.detail??Rh[e.reason]}`),this.name="LockLost",this.resources=e.resources,this.reason=e.reason,this.atMs=e.atMs,this.verdicts=e.verdicts??[]}},Rh={expired:"has expired",lost:"is no longer held in Redis",released:"was released"};function Zt({reason:n,verdicts:e,quorum:t,isSplit:r}){return r===!0?!1:n==="queued"||n==="behind"?!0:e.some(({kind:o})=>o==="held")&&e.filter(gi).length>=t}function gi({kind:n}){return n==="held"||n==="granted"||n==="unanswered"}function vh(n){return n.connectionError??(n.kind==="down"?n.cause:void 0)}function Sh(n,e){let{resources:t,reason:r,verdicts:o,quorum:s,action:i="acquire"}=n,a=`the lock on ${t.join(", ")}`;if(n.isClosing===!0)return`could not ${i} ${a}: the locks are closed`;if(n.isSplit===!0)return`could not find out whether ${a} is taken, because contenders kept splitting the votes. Try again, or set waitMs`;if(r==="queued")return`${a} is held or awaited by other callers in this process`;if(r==="behind")return`${a} is held or awaited by other callers that came first`;let l=o.find(u=>u.kind==="held");if(e&&l!==void 0)return`${a} is taken by another client (${Wn(l)})`;let c=o.filter(({kind:u,connectionError:m})=>u!=="unanswered"||m).map(u=>`${u.instance}: ${Eh(u)}`).join("; ");return r==="too-late"?`could not ${i} ${a}: the answers came too late for its TTL (${c})`:o.length===1?`could not ${i} ${a} (${c})`:`could not ${i} ${a}, which needs ${s} of ${o.length} instances (${c})`}function Eh(n){let e=n.kind==="unanswered"?"no answer yet":Wn(n),t=n.connectionError?.message??"";return t===""||e.includes(t)?e:`${e}: ${t}`}var ki="the Redis client returned another command's reply. The client or a proxy is mixing up replies, as node-redis 5 can after a connection reset, so your other commands may get wrong replies too. Replace the client or restart the process, and upgrade the client library or the proxy",X=class extends Error{constructor(){super(ki)}};var ne=class n extends Error{static{pe(n,"StaleToken")}resource;token;highest;reason;constructor(e){let{resource:t,token:r,highest:o}=e,s=e.reason??(o!==void 0&&o>r?"stale":"not-entered");super(`the fencing token ${r} ${Ch({...e,reason:s})}`),this.name="StaleToken",this.resource=t,this.token=r,this.highest=o,this.reason=s}};function Ch({resource:n,highest:e,reason:t,detail:r}){switch(t){case"stale":{let o=e===void 0?"another holder has entered since, or the resource no longer exists":`a later holder has entered with ${e}`;return`is stale for ${n}: ${r??o}. This call wrote nothing, but earlier writes are not undone`}case"not-entered":return`has not entered ${n}: call fence.enter(lock) before the first read`;case"missing-row":return`found no row in ${n}. Starting over won't help: insert the row first, or use transactionFence, which needs none. If the row exists, make your function return the number of matched rows instead of changed ones`;case"foreign-token":return`is smaller than the one stored for ${n}, although you still hold the lock. That one came from another Redis, prefix or lock name, so don't start over. Once nobody uses that other lock, ${r??"delete the stored token"}`}}var Jt=class n extends Error{static{pe(n,"OutcomeUnknown")}resource;token;highest;constructor(e){let{resource:t,token:r,highest:o}=e,s=e.isMismatched?ki:`${t} now rejects the fencing token ${r}, but the client may have resent the call after losing a reply`;super(`the fenced script may have run: ${s}. Acquire the lock again, and check the data before you repeat the write`),this.name="OutcomeUnknown",this.resource=t,this.token=r,this.highest=o}};function we(n){if(n==null)throw new TypeError(`a fence needs a lock, got ${n}: tryAcquire returns undefined if someone else holds the lock`);let{token:e}=n;if(!Number.isSafeInteger(e)||e<0)throw new TypeError(`a fencing token must be a non-negative integer, got ${At(e)}`)}function q(n){if(typeof n=="string"&&n!=="")return Number(n);if(typeof n=="number")return n;if(typeof n=="bigint")return Number(n);let e=C(n);return e===void 0||e===""?Number.NaN:Number(e)}function C(n){return typeof n=="string"?n:n instanceof Uint8Array?Buffer.from(n).toString("latin1"):void 0}function Nr(n){if(n<1e8||!Number.isSafeInteger(n))return String(n);let e=Math.floor(n/1e8),t=String(n-e*1e8|0);return String(e|0)+(t.length<8?t.padStart(8,"0"):t)}function Un(n){return g(n)&&/\bTRYAGAIN\b|redirections.*\b(ASK|MOVED)\b/.test(n.message)}function qr(n){return g(n)&&/\bREADONLY\b|WAITAOF cannot be used with replica/.test(n.message)}function Kl(n){return g(n)&&/CROSSSLOT|(same|several|different) (hash )?slots?/i.test(n.message)}function bi({message:n}){return/\bWRONGTYPE\b|\bNOPERM\b.* to access .*\bkeys?\b/.test(n)}function wi({code:n,message:e}){return n==="ECONNRESET"||n==="EPIPE"||e==="Socket closed unexpectedly"}var xh=Uint16Array.from({length:256},(n,e)=>{let t=e<<8;for(let r=0;r<8;r++)t=(t&32768)!==0?(t<<1^4129)&65535:t<<1&65535;return t});function Kn(n){let e=Ri(n)??n,t=0;for(let r=0;r<e.length;r++)t=t<<8&65535^xh[t>>8^e.charCodeAt(r)];return t&16383}function Ri(n){let e=n.indexOf("{"),t=e<0?-1:n.indexOf("}",e+1);return t>e+1?n.slice(e+1,t):void 0}var Tv="",Th=16;function Hl(n){if(n.length>Th)return Buffer.byteLength(n)===n.length;let e=0;for(let t=n.length-1;t>=0;t--)e|=n.charCodeAt(t);return e<=127}function Pt(n){return Hl(n)?n:Buffer.from(n,"utf8").latin1Slice()}function en(n){return Hl(n)?n:Buffer.from(n,"latin1").utf8Slice()}function Gl(n){let e=Buffer.isBuffer(n)?n:Buffer.from(n.buffer,n.byteOffset,n.byteLength);return e.latin1Slice()}var Mv=2**29-24;function Le(n){return Kn(Pt(n))}function re(n,e,t=n){let o=e.includes("{")||e.includes("}")?Mh(e):`{${e}}`,s=`${n}${o}`;return{resource:e,lock:s,tokenCounter:`${n}token:${o}`,queue:`${t}wait:${o}`,tombstonePrefix:`${n}gone:${o}:`,channel:s}}function He(n,e,t){return re(`${n}permit:${t}:`,e,`${n}permit:0:`)}function Ql(n,e,t){return Array.from({length:t},(r,o)=>He(n,e,o))}function jl({tombstonePrefix:n}){return`${n}older`}function vi(n,e){return e===void 0?`${n}record`:`${n}record:{${e}}`}function Vr(n,e){return`${n}:${e?"tokens":"memory"}`}var tn=class{#e;#t;#n=new Int32Array(16384);#r=0;constructor(e,t=""){this.#e=e,this.#t=t}slotOf(e){return Le(this.#t+e)}recordKeyInSlotOf(e){return this.#o(this.slotOf(e))}*allRecordKeys(e=this.#n.keys()){for(let t of e)yield this.#o(t)}#o(e){return vi(this.#e,this.tagOf(e))}tagOf(e){for(;this.#n[e]===0;)this.#n[Le(String(this.#r++))]||=this.#r;return String((this.#n[e]??0)-1)}};function Mh(n){return Ri(n)!==void 0?`:${n}`:n.startsWith("}")?`;{-}${n}`:`{${n}}`}var Si="broken ",_h=/^\d+$/;function Yl(n,e){let t=typeof n=="number"||typeof n=="bigint"?String(n):C(n);if(t===String(e.length))return e;let r=t?.split(`
+`);return r?.length===e.length?r.map(Oh):void 0}function oe(n,e){return Array.isArray(n)&&n[0]===e}function Oh(n){return _h.test(n)?Number(n):n.startsWith(Si)?[Si.trimEnd(),n.slice(Si.length)]:n.split(" ")}function Fr(n,e,t){return{script:"acquire",keys:It(n),args:[String(n.resources.length),n.value,String(e),Nr(t+1)],expectedAnswer:t+1,cachedUnbatchedCall:void 0,claim:n,ttlMs:e,isAcquisition:!0}}function Xl(n,e,t){return{...zl(n,e,t,0),claim:n,ttlMs:e,isAcquisition:!0}}function zl(n,e,t,r){return{script:"share",keys:It(n),args:[...nn(n),String(e),String(t),String(r)]}}function Zl(n,e,t){return{script:"want",keys:n.map(({lock:r})=>r),args:[String(n.length),String(e),t]}}function Ei(n,e,t,r){return{script:"queue",keys:n.flatMap(({queueKey:o,livenessKey:s})=>[o,s]),args:[String(n.length),e,String(t),String(r)]}}function Jl(n,e,t){return n.mode==="shared"?zl(n,e,t,t):{script:"join",keys:It(n),args:[...nn(n),String(e),String(t)]}}function ed(n,e){return{script:"raise",keys:n.resources.flatMap(({lock:t,tokenCounter:r})=>[t,r]),args:[...nn(n),String(e)]}}function td(n,{ttlMs:e,token:t,action:r,insistsOn:o="-"}){let{mode:s="exclusive"}=n;return{script:"extend",keys:It(n,jl),args:[...nn(n),String(e),String(t),s,r,o]}}function Pe(n,e){let t=n.resources.map(({lock:o})=>o),r=[n.value,String(e)];return{script:"touch",keys:t,args:r,expectedAnswer:t.length,claim:n,ttlMs:e,isAcquisition:!1}}function Ci(n,e,t,r){return{...nd(n,e,t,r),claim:n,ttlMs:e,isAcquisition:!0}}function Dr(n,e){return nd(n,0,0,e)}function nd(n,e,t,{ticket:r,client:o,previousValue:s}){let i=[String(e),String(t+1),String(r),o,s];return{script:"wait",keys:[...It(n),...n.resources.map(sd)],args:[...nn(n),...i]}}function Br(n,e="-"){return{script:"scan",keys:[n[0].queue,...n.map(({lock:t})=>t)],args:[e]}}function Wr(n,e,t,r){return Ci(n,e,t,rd(r))}function Ur(n,e){return Dr(n,rd({ticket:e,reservation:n.value}))}function rd({ticket:n,reservation:e}){return{ticket:n,client:`*${e}`,previousValue:e}}function xi(n,{ttlMs:e,tombstoneMs:t},r){return{script:"adopt",keys:[...It(n),...n.resources.map(({tombstonePrefix:o})=>o+ot(r.value))],args:[...nn(n),String(e),r.value,String(r.token),String(t)],claim:n,ttlMs:e,isAcquisition:!0}}function Kr({lock:n,tokenCounter:e}){return{script:"peek",keys:[n,e],args:[]}}function Ti(n,e,t="read"){return{script:"schedule",keys:[n],args:[String(e),t]}}var Ah={nobody:"0",waiters:"1",sweep:"2"};function L(n,e,t,r=0){return{script:"release",keys:It(n,sd),args:[String(n.resources.length),n.value,Ah[e],String(r)],expectedAnswer:n.resources.length,cachedUnbatchedCall:void 0,retryForMs:t,fallback:o=>t>0&&Un(o)?Pe(n,0):void 0}}function od(n,e){let{lock:t,queue:r}=n.resources[0];return{script:"unlock",keys:[t,r],args:[n.value],expectedAnswer:1,cachedUnbatchedCall:void 0,retryForMs:e,fallback:o=>oe(o,"again")?L(n,"waiters",e):Un(o)?Pe(n,0):void 0}}function It({resources:n,value:e},t){let r=ot(e),o=[];for(let s=0;s<n.length;s++){let i=n[s];o.push(i.lock,i.tokenCounter,i.tombstonePrefix+r),t!==void 0&&o.push(t(i))}return o}function sd({queue:n}){return n}function nn({resources:n,value:e}){return[String(n.length),e]}var Lh=["restarted","promoted","moved","emptied","unsure"],id=Number.MAX_SAFE_INTEGER,Ph=80,Ih={kind:"granted",token:0};function Hr(n){if(Array.isArray(n)&&C(n[0])==="extended")return Ih;let e=Re(n);return e.kind==="granted"?Nt(n):e}function Re(n){if(Number.isSafeInteger(n)&&n>=0)return{kind:"granted",token:n};if(!Array.isArray(n))return g(n)?{kind:"down",cause:n}:Nt(n);let e=n[0],t=q(n[1]);switch(typeof e=="string"?e:C(e)){case"granted":return Number.isSafeInteger(t)&&t>=0?{kind:"granted",token:t}:Nt(n);case"held":return Nh(n,t);case"released":return{kind:"released"};case"lost":case"contested":return{kind:"lost"};case"amnesiac":return{kind:"amnesiac"};case"quarantined":return qh(n,t);case"unrecovered":return t>=0?{kind:"unrecovered",untilMs:t}:Nt(n);case"broken":return{kind:"down",cause:new Error(C(n[1])??"the script could not read its keys")};default:return Nt(n)}}function st(n){let[e="",t,r,o]=n.split(" "),s={value:e,token:Number(t),waitedMs:Number(r),slot:o?Number(o):void 0};return Number.isSafeInteger(s.token)&&s.waitedMs>=0?s:void 0}function ad(n){let[e,t=""]=Array.isArray(n)?n:[];return e==="extended"||e==="lost"||e==="contested"?t:""}function ld(n){return oe(n,"held")?n.find(e=>e.startsWith("="))?.slice(1):void 0}function rn({kind:n}){return n==="down"||n==="amnesiac"||n==="quarantined"||n==="unrecovered"}function Nh(n,e){let t=q(n[2]);if(!Number.isFinite(e)||!(t>=0))return Nt(n);let r=C(n[3]);return r==="readers"||r==="waiting-writer"?{kind:"held",pttlMs:e,token:t,by:r}:r==="unqueued"?{kind:"held",pttlMs:e,token:t,ignoresQueue:!0}:{kind:"held",pttlMs:e,token:t}}function qh(n,e){if(!(e>=0))return Nt(n);let t=C(n[2])??"";if(t==="replaced")return{kind:"quarantined",leftMs:e,isTakingOver:!0};let r=t==="failback"?"promoted":t;return Lh.includes(r)?{kind:"quarantined",leftMs:e,why:r}:{kind:"quarantined",leftMs:e}}function Nt(n){return{kind:"down",cause:on(n)}}function on(n){let e;try{e=JSON.stringify(n)??String(n)}catch{e=typeof n}return new Error(`unexpected answer: ${e.slice(0,Ph)}. The client must run tidelock's Lua scripts. If it is a fake or a mock, replace it with a client from tidelock/ioredis, which needs no server`)}import{hostname as Vh}from"node:os";var dd=globalThis;function Ie(){return dd.navigator?.userAgent==="Cloudflare-Workers"}function cd(){return(dd.Deno?.permissions.querySync({name:"sys",kind:"hostname"}).state??"granted")==="granted"?Vh():"deno"}import*as ud from"node:crypto";import*as Hn from"node:timers";var{process:Mi}=globalThis;function it(n,e){let{clock:t}=n;return typeof t=="object"&&t?.[`_${e}`]||n}var Fh=it(Date,"Date"),_i=it(Hn.setTimeout,"setTimeout"),md=it(Hn.clearTimeout,"clearTimeout"),Gr=it(Hn.setImmediate,"setImmediate"),fd=it(Mi.nextTick,"nextTick"),Ge=it(queueMicrotask,"queueMicrotask"),{steadyClock:hd}=_i;hd?.enter(globalThis);var Oi=hd?.dateNow??Fh.now;var Dh=it(Mi.hrtime,"hrtime");function pd(){let n=Dh();return n[0]*1e3+n[1]/1e6}var Zv=it(Hn.setInterval,"setInterval"),Jv=2**31-1;var $r=class{#e;#t;#n=0;#r=0;#o=Number.NEGATIVE_INFINITY;#s=Number.NEGATIVE_INFINITY;constructor(e,t){this.#e=e,this.#t=t}nowMicros(){let e=this.#t();e>=this.#s&&this.#i(e);let t=this.#r,r=Math.min(Math.max(e+this.#n-t,0),.999);return this.#n=t+r-e,t*1e3+Math.floor(r*1e3)}#i(e){let t=this.#e();t!==this.#r&&(this.#s=this.#o+.95),this.#r=t,this.#o=e}};var Bh=/^function random\(\) \{\s+\[native code\]/.test(String(Math.random))?Math.random:()=>Math.random(),Gn=2**31-1,Ai=class{#e;constructor(e){this.#e=e}cancel(){md(this.#e)}},G=class{#e=new $r(Oi,()=>this.monotonicMs());nowMs(){return Oi()}nowMicros(){return this.#e.nowMicros()}monotonicMs(){return pd()}random(){return Bh()}randomName(e){return ud.randomFillSync(Buffer.alloc(e)).toString("hex")}setTimer(e,t,r){let o=_i(e,Math.min(Math.max(t,0),Gn));return r?.keepsAlive!==!0&&o.unref(),new Ai(o)}defer(e){Gr(e)}};function J(n){return{wallMs:n.nowMs(),monotonicMs:n.monotonicMs()}}function fe(n,e){return Math.max(e.wallMs-n.wallMs,e.monotonicMs-n.monotonicMs)}function sn(n,e){return 2*e*n+2}function yd(n,e,t,r){let o=Math.max(0,e*(1-2*r)-2);return{wallMs:Math.min(n.wallMs+o,t.wallMs),monotonicMs:Math.min(n.monotonicMs+o,t.monotonicMs)}}function Qr(n,e){return n.ttlMs-n.driftMs-fe(n.since,e)}var $n=1e3,gd=256,Li=1024,ve=5,Pi=1e4,Ii=200,Wh=1e3,kd=1e4,ee=366*864e5,Uh=200,Kh=.1,Hh=2e3,Gh=.25,$h=()=>0,Qh=["record","run-id","disk","nothing"],jr=(n,e)=>Or(e,n),jh={ttlMs:{scope:"redlock",fallback:Pi,parse:(n,e,t)=>qi(t,n)},minValidityMs:{scope:"redlock",fallback:0,parse:(n,e,{maxTtlMs:t})=>rt(e,n,0,t)},waitMs:{scope:"redlock",fallback:1e4,parse:zh},retry:{scope:"redlock",fallback:{},parse:Zh},renew:{scope:"redlock",fallback:!1,parse:jr},label:{scope:"redlock",fallback:"",parse:zr},maxHoldMs:{scope:"redlock",fallback:Number.POSITIVE_INFINITY,parse:Xh},signal:{scope:"call",fallback:void 0,parse:n=>Fi(n)},shared:{scope:"call",fallback:!1,parse:jr},permits:{scope:"call",fallback:0,parse:(n,e)=>N(e,n,1,$n)},reentrant:{scope:"call",fallback:!1,parse:jr},fair:{scope:"call",fallback:!1,parse:jr}},Yr=new Map(Object.entries(jh)),qt=[...Yr.keys()],Ni=qt.filter(n=>Yr.get(n)?.scope==="redlock"),Yh=Object.fromEntries([...Yr].map(([n,e])=>[n,e.fallback]));function bd(n){let e=zr(`${cd()}:${process.pid}`.slice(-Ii)),t=N("maxTtlMs",n.maxTtlMs??ee,ve,ee),r=n.instanceTimeoutMs,o={...Yh,ttlMs:Math.min(Pi,t),label:e,awaitsSlowReplies:!1,waitsOutGrace:n.waitMs===void 0};return wd(o,n,Ni,{maxTtlMs:t}),{...o,callDefaults:o,clockRateBound:rt("clockRateBound",n.clockRateBound??.005,0,.25),instanceTimeoutMs:r===void 0?void 0:rt("instanceTimeoutMs",r,1,t),spareAfterMs:rt("spareAfterMs",n.spareAfterMs??Math.min(20,t),0,t),restart:Xt("restart",n.restart??"record",Qh),quarantineNewServers:Or("quarantineNewServers",n.quarantineNewServers??!1),waitForDisk:Or("waitForDisk",n.waitForDisk??!1),maxTtlMs:t,protectedTtlMs:n.maxTtlMs??Pi,processLabel:e,tombstoneMs:N("tombstoneMs",n.tombstoneMs??1e4,0,ee),counterIdleMs:N("counterIdleMs",n.counterIdleMs??3e5,1e3,ee),prefix:Qn("prefix",n.prefix??"lock:"),telemetry:n.telemetry,world:n.world??new G}}function Ne(n,e){let t={...n.callDefaults},r=Object.getPrototypeOf(e)===Object.prototype;if(wd(t,e,r?Object.keys(e):qt,n),t.fair&&(t.shared||t.permits>0))throw new RangeError("fair cannot be combined with shared or permits");if(t.permits>0&&t.shared)throw new RangeError("permits cannot be combined with shared");return t.maxHoldMs<t.ttlMs&&(t.ttlMs=t.maxHoldMs),Vi(n,t.ttlMs,t.minValidityMs),e.waitMs!==void 0&&(t.waitsOutGrace=!1),t.waitMs===0&&(t.awaitsSlowReplies=!0,n.world.isManual===!0&&(t.retry=$h)),t}function wd(n,e,t,r){for(let o of t){let s=Yr.get(o),i=e[o];s===void 0||i===void 0||i===null&&s.scope==="redlock"||(n[o]=s.parse(i,o,r))}}function qi(n,e){if(Number.isInteger(e)&&e>=ve&&e<=n.maxTtlMs)return e;if(e>n.maxTtlMs&&n.maxTtlMs<ee)throw new RangeError(`ttlMs must be at most maxTtlMs, ${n.maxTtlMs}, got ${At(e)}: use a shorter TTL and let using() renew it, or remove maxTtlMs`);return N("ttlMs",e,ve,n.maxTtlMs)}function Vi(n,e,t=n.minValidityMs){if(t===0)return t;let r=rt("minValidityMs",t,0,n.maxTtlMs),o=e-sn(e,n.clockRateBound);if(r<o)return r;throw new RangeError(`minValidityMs must be less than ${o}, the validity of a lock with a ttlMs of ${e}, got ${r}`)}function Fi(n){if(typeof n?.throwIfAborted=="function")return n;let e=typeof n?.abort=="function";throw new TypeError(`signal must be an AbortSignal${e?": pass controller.signal":""}`)}function Xr(n){if(typeof n=="string"&&n!==""&&n.length<=Li)return[n];let e=typeof n=="string"?[n]:n;if(!Array.isArray(e))throw new TypeError("resources must be a string or an array of strings");if(e.length===0)throw new RangeError("a lock needs at least one resource");if(e.length>gd)throw new RangeError(`a lock can have at most ${gd} resources, got ${e.length}`);for(let t of e){if(typeof t!="string")throw new TypeError(`a resource name must be a string, got ${typeof t}`);if(t===""||t.length>Li)throw new RangeError(`a resource name must have 1 to ${Li} characters, got ${t.length}`)}return e.length===1?[...e]:[...new Set(e)].sort()}function V(n,e=kd){let t=Math.max(Wh,O(n,n.maxTtlMs));return Math.max(t,Math.min(e,kd))}function O(n,e){let t=n.waitForDisk?Math.min(Hh,e*Gh):Math.min(Uh,e*Kh);return Math.min(n.instanceTimeoutMs??t,e)}function zr(n){if(typeof n!="string")throw new TypeError(nt("label","a string",n));if(n.length>Ii)throw new RangeError(`label must have at most ${Ii} characters, got ${n.length}`);return n.replace(/[^\w.:/-]+/g,e=>Buffer.from(e).toString("hex").replace(/../g,"%$&"))}function Xh(n){return n===Number.POSITIVE_INFINITY?n:N("maxHoldMs",n,ve,ee)}function zh(n){return n===Number.POSITIVE_INFINITY?n:rt("waitMs",n,0,ee)}function Zh(n){if(typeof n=="function")return n;for(let e of["baseMs","capMs"])n[e]!==void 0&&rt(`retry.${e}`,n[e],0,ee);return n}function Qn(n,e){if(typeof e!="string"||/[{}]/.test(e))throw new TypeError(`${n} must be a string without braces, which Redis would treat as a hash tag`);return e}var Rd={keepsAlive:!0};function at({batchers:n,allInstances:e,settings:t,quorum:r,throttle:o},{request:s,ttlMs:i,parse:a,isEnough:l,cancellation:d,awaitsSlowReplies:c=!0}){if(d?.isCancelled)return Promise.resolve([]);let{world:u}=t,m=n.map((U,te)=>typeof s=="function"?s(te):s),f=new Set(e.filter(U=>m[U]!==void 0)),p=()=>[...f].map(U=>n[U].health),k=u.monotonicMs(),R=[];return o.enter(),new Promise(U=>{let te=!1,Mt=!1,_t=()=>{Mt||(Mt=!0,Al.cancel(),lh?.(),o.leave(),U([...R]))},ue=()=>{let Fn=!te||p().some(Yt=>Yt.isBusyAheadOf(k)),Ot=p().filter(Yt=>Yt.mayAnswer()).length;te=!0,!Fn||E(r,R.length)||!E(r,R.length+Ot)?_t():Al=u.setTimer(ue,Math.min(V(t,0),i),Rd)},fi=(Fn,Ot)=>{let Yt=a(Fn,Ot);Yt!==void 0&&R.push(Yt),f.delete(Ot);let dh=E(r,R.length)&&(te||!p().some(({isResponsive:ch})=>ch));(f.size===0||dh||l(R))&&_t()},ah=c?ue:()=>u.defer(_t),Al=u.setTimer(ah,O(t,i),Rd),lh=d?.onCancel(_t);for(let[Fn,Ot]of m.entries())Ot!==void 0&&n[Fn]?.send(Ot,fi)})}function an(n,e){let r=e.kind==="timed-out"||e.kind==="down"||e.kind==="unanswered"?n.connectionError?.():void 0,o={instance:n.name,...e};return r===void 0?o:{...o,connectionError:r}}function vd(n,e){let t=n.instanceStates[e];return t===void 0||t.kind==="asked"||t.kind==="spare"?{kind:"unanswered"}:t.kind==="against"?t.vote:{kind:"granted",token:t.kind==="granted"?t.token:n.token}}async function Di(n,e){let{allInstances:t,quorum:r,settings:o}=n,s=new Set,i=new Map,a=o.world.monotonicMs(),l=await at(n,{...e,ttlMs:o.maxTtlMs,parse:(u,m)=>{let f=e.parse(u,m);return f===void 0?i.set(m,Re(u)):s.add(m),f},isEnough:u=>u.length>=r.votes&&e.isEnough?.(u)===!0}),d={kind:"timed-out",afterMs:Math.round(o.world.monotonicMs()-a)},c=t.map(u=>s.has(u)?void 0:i.get(u)??d);return{answers:l,failures:c}}async function lt(n,{resource:e,action:t,...r}){let o=n.quorum.votes,{answers:s,failures:i}=await Di(n,r);if(s.length>=o)return s;let a=Zr(n,i);throw new x({resources:[e],reason:"refused",verdicts:a,quorum:o,attempts:1,action:t})}function Zr({batchers:n},e){return n.map(({instance:t},r)=>an(t,e[r]??{kind:"unanswered"}))}async function jn(n,e){let t=await lt(n,{resource:e.resource,action:"inspect",request:Kr(e),parse:Wi});return Bi(t,n.quorum)}function Bi(n,{instances:e,votes:t}){let r=n.filter(o=>o!=="free");return r.map(o=>r.filter(s=>o.readers>0?s.readers>0:s.value===o.value)).filter((o,s)=>o[0]===r[s]&&o.length+e-n.length>=t).sort((o,s)=>s.length-o.length).map(o=>({...[...o].sort((s,i)=>i.token-s.token)[0],remainingMs:Math.min(...o.map(({remainingMs:s})=>s))}))}function Wi(n){let[e,t="",r,o,s]=Array.isArray(n)?n.map(C):[];if(e!=="holder")return e==="free"?"free":void 0;let i=q(o)<0?Number.POSITIVE_INFINITY:q(o);return{value:t,label:pi(t),token:q(r),remainingMs:i,readers:q(s)}}var Yn=Symbol.for("tidelock.lockView");function Xn(n){return n[Yn]?.()}function Jr(n){let{claim:e,resources:t,value:r}=n;return{kind:e.slot!==void 0?"permit":e.mode==="shared"?"shared":"exclusive",resources:t,value:r,isHeld:()=>n.isHeld,confirm:async()=>n.isHeld&&Ui(n.context,e.resources,r)}}async function Ui(n,e,t){return(await Promise.all(e.map(o=>jn(n,o)))).every(o=>o.length===1&&o[0]?.value===t)}import{AsyncResource as ep}from"node:async_hooks";var Sd=Symbol.for("tidelock.exploring"),Ed=Symbol.for("tidelock.exploring.lock-call"),Jh=Symbol.for("tidelock.exploring.lost-lock");function Ki(n){return Reflect.get(globalThis,Jh)?.(n)===!0}var Cd=Symbol.for("tidelock.exploring.fence-column"),xd=Symbol.for("tidelock.exploring.engine-script");var Td={runInAsyncScope:n=>n()},tp=!Ie(),dt=()=>globalThis[Sd]===!0,ln=n=>n.isSimulated===!0||dt();function dn(){if(!dt())return tp?new ep("tidelock"):Td;let n=Reflect.get(globalThis,Ed);return{...Td,exploredCall:n?.(G.prototype)}}async function zn(n){if(dt())return!1;let e=Xn(n);return e?.kind==="exclusive"&&e.confirm().catch(()=>!1)}function cn(n){"slot"in n&&n.slot!==void 0&&Xn(n)!==void 0&&W("TIDELOCK_FENCE","A semaphore's permit has entered a fence. Two permits can have the same token, so the fence may let both holders write. Take an exclusive lock. If each permit has its own data, pass { resources, token } with lock.slot in the name or the row.")}var Hi=class{#e=new Map;enter(e){we(e),cn(e);let{resources:t,token:r}=e;for(let o of t){let s=this.#e.get(o);if(s!==void 0&&s>r)throw new ne({resource:o,token:r,highest:s})}for(let o of t)this.#e.set(o,r)}run(e,t){we(e);let{resources:r,token:o}=e;for(let s of r){let i=this.#e.get(s);if(i!==o)throw new ne({resource:s,token:o,highest:i})}return t()}markOf(e){return this.#e.get(e)}forget(e){this.#e.delete(e)}};var np="[A-Za-z_][A-Za-z0-9_$]*",Gi=String.raw`(?:[\p{L}\p{M}\p{N}_ .]|-(?!-))+`,_d=String.raw`"${Gi}"|\x60${Gi}\x60|\[${Gi}\]`,Md=`(?:${np}|${_d})`,rp=new RegExp(String.raw`^${Md}(?:\.${Md})*$`,"u"),op=new RegExp(`^(?:${_d})$`,"u");function qe(n){if(typeof n=="string"&&rp.test(n))return n;throw new TypeError(`${JSON.stringify(n)} is not a valid table or column name. Write it as in your SQL: orders, billing."Invoice", \`order\` or [order]. Quotes may enclose letters, digits, underscores, spaces, dots and single hyphens.`)}function Od(n,e){return op.test(qe(e))?`${qe(n)}.${e}`:e}var Ad={question:()=>"?",dollar:n=>`$${n}`,at:n=>`@p${n}`},sp=he({column:!0,placeholder:!0}),ip=he({table:!0,key:!0}),ji=class{#e;#t;#n;constructor(e,t={}){if(typeof e!="function")throw new TypeError("SqlFence needs a function that runs a SQL statement");Ae(t,sp,{ownerName:"SqlFence",aliases:{dialect:"placeholder"}});let{column:r="fence",placeholder:o="question"}=t;this.#e=e,this.#t=qe(r),this.#n=Ad[Xt("placeholder",o,Object.keys(Ad))]}async enter(e,t){we(e),cn(e),Reflect.get(globalThis,Cd)?.(this.#t);let r=new Zn(this.#n);r.appendSql(`UPDATE ${qe(t.table)} SET ${this.#t} = `).appendParameter(e.token).appendSql(" WHERE "),Qi(r,t),r.appendSql(` AND (${this.#t} IS NULL OR ${this.#t} <= `).appendParameter(e.token).appendSql(")");let o=await this.#e(r.sql,r.params);$i(o)||await this.#r(e,t),this.ensure(e,t,o)}async update(e,t,r){let o=Object.entries(r);if(o.length===0)throw new RangeError("an update needs at least one column");let s=new Zn(this.#n);s.appendSql(`UPDATE ${qe(t.table)} SET `),o.forEach(([d,c],u)=>{c===void 0&&ap(t.table,d),s.appendSql(`${u===0?"":", "}${qe(d)} = `).appendParameter(c)}),s.appendSql(" WHERE "),Qi(s,t);let{sql:i,params:a}=this.predicate(e,s.params.length+1),l=await this.#e(`${s.sql} AND ${i}`,[...s.params,...a]);this.ensure(e,t,l)}predicate(e,t=1){return we(e),{sql:`${this.#t} = ${this.#n(t)}`,params:[e.token]}}ensure({token:e},t,r){if(!$i(r))throw new ne({resource:Ld(t),token:e,highest:void 0,reason:"stale"})}async#r(e,t){if(!await zn(e))return;let{token:r}=e,s=await(async()=>await this.#o(t,r)?"foreign-token":await this.#o(t)?"stale":"missing-row")().catch(()=>"stale");if(s==="stale"||!await zn(e))return;let i=`set the column ${this.#t} to NULL`;throw new ne({resource:Ld(t),token:r,highest:void 0,reason:s,detail:i})}async#o(e,t){let r=new Zn(this.#n);return r.appendSql(`UPDATE ${qe(e.table)} SET ${this.#t} = ${this.#t} WHERE `),Qi(r,e),t!==void 0&&r.appendSql(` AND ${this.#t} > `).appendParameter(t),$i(await this.#e(r.sql,r.params))}};function $i(n){if(typeof n!="number"&&typeof n!="bigint"||Number.isNaN(n))throw new TypeError(`expected the number of matched rows, got ${String(n)}`);return n>0}function Ld({table:n,key:e}){let t=Object.entries(e).map(([r,o])=>`${r} = ${String(o)}`);return`${n} (${t.join(", ")})`}function ap(n,e){W("TIDELOCK_FENCE",`SqlFence.update got undefined for ${n}.${e}, which most drivers store as NULL. Leave the column out to keep its value, or pass null to erase it.`)}var Zn=class{params=[];sql="";#e;constructor(e){this.#e=e}appendSql(e){return this.sql+=e,this}appendParameter(e){return this.params.push(e),this.sql+=this.#e(this.params.length),this}};function Qi(n,e){Ae(e,ip,{ownerName:"a row of SqlFence",aliases:{schema:"write it before the table, as in table: 'billing.orders'",column:"pass it to new SqlFence()"}});let t=Object.entries(e.key);if(t.length===0)throw new RangeError("a row needs a key: without one, every row would match");t.forEach(([r,o],s)=>{if(o==null)throw new TypeError(`the key column ${r} needs a value: NULL never matches a row`);n.appendSql(`${s===0?"":" AND "}${Od(e.table,r)} = `).appendParameter(o)})}import{createHash as pp}from"node:crypto";import{AsyncLocalStorage as lp}from"node:async_hooks";var un=class{#e=new lp;#t=0;async run(e,t){let r=this.#e.getStore();for(;r?.isOpen===!1;)r=r.outer;let o={value:e,outer:r,isOpen:!0};this.#t++;try{return await this.#e.run(o,t)}finally{o.isOpen=!1,--this.#t===0&&!Ie()&&this.#e.disable()}}enclosing(){let e=[];for(let t=this.#e.getStore();t!==void 0;t=t.outer)t.isOpen&&e.push(t.value);return e}};var Yi="name, token, entry, entered",Vt={createTable:n=>`CREATE TABLE ${n} (name VARCHAR(64) PRIMARY KEY, token BIGINT NOT NULL, entry VARCHAR(80) NOT NULL, entered BIGINT NOT NULL)`,selectEntry:(n,e)=>`SELECT entry FROM ${n} WHERE name = '${e}'`,selectNothing:n=>`SELECT ${Yi} FROM ${n} WHERE 1 = 0`,ping:"SELECT 1"};function Pd(n,e){return{probe:`SELECT ${n}, ${e}`,upsert:(t,{name:r,token:o,holderId:s,replaces:i=""})=>`INSERT INTO ${t} AS mark (${Yi}) VALUES ('${r}', ${o}, '${s}' || ${n}, ${e}) ON CONFLICT (name) DO UPDATE SET token = excluded.token, entry = excluded.entry, entered = excluded.entered WHERE mark.token < excluded.token OR mark.entry = '${i}' RETURNING entry`,lockEntry:(t,r,o)=>`UPDATE ${t} SET token = token WHERE name = '${r}' AND entry = '${o}' RETURNING entry`}}var dp={databases:"MySQL or MariaDB",probe:"SELECT UNIX_TIMESTAMP()",upsert(n,{name:e,token:t,holderId:r,replaces:o=""}){let s=`CONCAT('${r}', UUID())`,i=`LEFT(entry, ${r.length}) = '${r}'`;return`INSERT INTO ${n} (${Yi}) VALUES ('${e}', ${t}, ${s}, UNIX_TIMESTAMP()) ON DUPLICATE KEY UPDATE entry = IF(token < ${t} OR entry = '${o}', ${s}, entry), token = IF(${i}, ${t}, token), entered = IF(${i}, UNIX_TIMESTAMP(), entered)`},hasReturning:!1,lockEntry(n,e,t){let r=Vt.selectEntry(n,e);return`${r} AND entry = '${t}' AND entry = (${r}) FOR UPDATE`},rejectTransaction:"SET TRANSACTION READ WRITE"},eo={postgres:{...Pd("gen_random_uuid()","EXTRACT(EPOCH FROM now())"),databases:"PostgreSQL 13 or later",hasReturning:!0},mysql:dp,sqlite:{...Pd("hex(randomblob(16))","unixepoch()"),databases:"SQLite 3.38 or later",hasReturning:!1}};function mn(n){return typeof n?.then=="function"}function Se(n,e){return mn(n)?Promise.resolve(n).then(e):e(n)}var cp=/^[\w-]+$/,to=class{name;#e;#t;#n;constructor({table:e,dialect:t,query:r}){this.name=e,this.#e=t,this.#t=eo[t],this.#n=r}write(e,t){let{upsert:r,hasReturning:o}=this.#t;return Se(this.#n(r(this.name,e),t),s=>(o?Xi(s):void 0)??this.read(e.name,t))}read(e,t){return Se(this.#n(Vt.selectEntry(this.name,e),t),Xi)}lock(e,t,r){let o=this.#n(this.#t.lockEntry(this.name,e,t),r);return Se(o,s=>Xi(s)===t)}async assertNoTransaction(){let e=this.#t.rejectTransaction;if(e!==void 0)try{await this.#n(e,void 0)}catch(t){throw await this.assertDialect(t),await this.rejects(e)?zi({cause:t}):t}}async assertDialect(e){let{probe:t,databases:r}=this.#t;if(await this.rejects(t))throw new TypeError(`the fence's dialect is '${this.#e}', but your database isn't ${r}. Correct the dialect option, or upgrade the database`,{cause:e})}async rejects(e){return await this.#r(Vt.ping)&&!await this.#r(e)}async#r(e){try{return await this.#n(e,void 0),!0}catch{return!1}}};function zi(n){return new RangeError("the fence was used inside another transaction, whose reads may be out of date. Acquire the lock and call fence.enter(lock) outside any transaction, and let entry.transaction() start one",n)}function no(){return new TypeError("the fence's query function must return the rows as objects: rows, { rows } or [rows, \u2026]")}function Xi(n){let e=Array.isArray(n)?n[0]:Object(n).rows,t=Array.isArray(e)?e:n;if(!Array.isArray(t))throw no();if(t.length===0)return;let r=Object(t[0]).entry;if(typeof r!="string"||!cp.test(r))throw no();if(t.length>1)throw new Error("the fence's table has several rows for one lock. Empty it, and make the column name its primary key");return r}var up=he({dialect:!0,query:!0,transaction:!0,table:!0});function Id(n){return Lt(n,up,{ownerName:"transactionFence",aliases:{tableName:"table"}}),{dialect:Xt("dialect",n.dialect,Object.keys(eo)),query:Dn("query",n.query),transaction:Dn("transaction",n.transaction),table:qe(n.table??"tidelock_fences")}}var Nd=1e4,mp=16;async function Zi(n,e,t=new G){let r={name:t.randomName(mp),token:0,holderId:"test"},o=!1,s=l=>{throw l===void 0?no():(o=!0,new Error("the fence is testing a rollback"))},i=l=>{let d=Se(hp(n.write(r,l),t),s);return mn(d)&&d.then(void 0,()=>{}),d},a;try{a=e(i),await a}catch(l){if(!o)throw await n.assertDialect(l),await fp(n,l);if(await n.read(r.name)===void 0)return{isSynchronous:a===void 0};throw new TypeError(`a row that the fence wrote has survived a rollback. The fence's transaction function must start a new transaction, its query function must use the tx that it is given, and on MySQL ${n.name} must use InnoDB`)}throw Ji()}function Ji(){return new TypeError("the fence's transaction function must wait for its callback, and rethrow its error after the rollback")}async function fp(n,e){return await n.rejects(Vt.selectNothing(n.name))?new Error(`the fence can't read its table ${n.name}. If it exists, check its columns and your permissions. Otherwise add it in a migration: ${Vt.createTable(n.name)}`,{cause:e}):e}function hp(n,e){return mn(n)?new Promise((t,r)=>{let o=`the fence's first statement got no reply within ${Nd} ms. Check that its query function uses the tx that it is given, instead of waiting for another connection`,s=e.setTimer(()=>r(new Error(o)),Nd,{keepsAlive:!0});n.then(t,r).then(()=>s.cancel())}):n}var yp=32,qd=new un,ea=class{#e;#t;#n;#r;constructor(e){let{transaction:t,...r}=Id(e);this.#e=new to(r),this.#t=(o,s)=>t(o,s)}async enter(e){let t=kp(e);this.#d(t),await this.#e.assertNoTransaction(),dt()||(this.#n??=await this.#o());let r=[];for(let o of t.resources)r.push(await this.#s(t,o));if(!t.isHeld())throw fn(t,t.resources.join(", "),"you no longer hold the lock");return{transaction:(o,s)=>this.#i({holder:t,marks:r},o,s)}}#o(){return Ie()?Zi(this.#e,this.#t):(this.#r??=Zi(this.#e,this.#t).finally(()=>{this.#r=void 0}),this.#r)}async#s(e,t){let{token:r,value:o}=e,s=Vd(t),i=Vd(`${r} ${o}`).slice(0,yp),a=await this.#e.write({name:s,token:r,holderId:i});if(a?.startsWith(i))return{resource:t,name:s,entry:a};if(Ki(o)||!await e.confirm())throw fn(e,t);let l=await this.#e.write({name:s,token:r,holderId:i,replaces:a});if(!l?.startsWith(i))throw fn(e,t);return a!==void 0&&wp(this.#e.name,t),{resource:t,name:s,entry:l}}async#i({holder:e,marks:t},r,o){Dn("a transaction's callback",r),this.#d(e);let s={fence:this,holder:e,outcome:{kind:"running"}},i=a=>(s.outcome={kind:"running"},Se(this.#a(t,a),l=>{if(l!==void 0)throw s.outcome={kind:"rejected",mark:l},fn(e,l.resource);return Se(this.#n?.isSynchronous?bp(r,a):r(a),d=>{s.outcome={kind:"done",result:d}})}));try{await qd.run(s,()=>this.#t(i,o))}catch(a){if(s.outcome.kind!=="rejected")throw a}if(s.outcome.kind==="rejected")throw await this.#l(e,s.outcome.mark);if(s.outcome.kind==="running")throw Ji();return s.outcome.result}#a(e,t){let r=s=>Se(this.#e.lock(s.name,s.entry,t),i=>i?void 0:s),o;for(let s of e)o=Se(o,i=>i??r(s));return o}async#l(e,{resource:t,name:r,entry:o}){if(Ki(e.value))return fn(e,t);let s=await this.#e.read(r);if(s===o)return zi();let i=s===void 0?`its row in ${this.#e.name} has been deleted`:void 0;return fn(e,t,i)}#d({resources:e}){for(let{fence:t,holder:r,outcome:o}of qd.enclosing()){let s=r.resources.find(i=>e.includes(i));if(t===this&&o.kind==="running"&&s!==void 0)throw new RangeError(`this call is inside a fenced transaction for ${s}, and would wait for it forever: use that transaction's tx instead`)}}};function gp(n){return new ea(n)}function kp(n){we(n);let e=Xn(n);if(e===void 0||e.resources.length===0)throw new TypeError("a transaction fence needs the lock itself, from tidelock 0.12 or later, and not a copy of its fields");if(e.kind!=="exclusive")throw new TypeError(`a transaction fence needs an exclusive lock, but got ${e.kind==="permit"?"a permit":"a read lock"} for ${e.resources.join(", ")}, whose holders would shut each other out. Take an exclusive lock for the data that you write`);return{...e,token:n.token}}function bp(n,e){let t="your driver's transactions are synchronous, so the callback must not be async or return a promise";if(Object.prototype.toString.call(n)==="[object AsyncFunction]")throw new TypeError(t);let r=n(e);if(mn(r))throw new TypeError(t);return r}function fn({token:n},e,t="another holder has entered since"){return new ne({resource:e,token:n,highest:void 0,reason:"stale",detail:t})}function wp(n,e){W("TIDELOCK_FENCE",`The fence has replaced a token in ${n} that came from another Redis or lock prefix. That is expected after you copy a database or move your locks. If both are still in use, their locks don't exclude each other, and transactions will often fail with StaleToken: give all processes the same Redis and prefix.`,`The first such lock was ${e}.`)}function Vd(n){return pp("sha256").update(n).digest("hex")}var ta={round:"tidelock:redlock:round",grant:"tidelock:redlock:grant",refusal:"tidelock:redlock:refusal",extension:"tidelock:redlock:extension",loss:"tidelock:redlock:loss",release:"tidelock:redlock:release"};var Fd="tidelock",Rp=2,ro=1e3,vp=[.001,.0025,.005,.01,.025,.05,.1,.25,.5,1,2.5,5,10,30,60,300];function Sp(n){if(n.metrics===void 0)throw new TypeError("openTelemetry() requires @opentelemetry/api 1.3 or later, which exports `metrics`.");let e=n.trace.getTracer(Fd);return{span:(t,r)=>e.startActiveSpan(`redlock ${t.operation}`,{attributes:{"redlock.resources":t.resources.join(" ")}},o=>Ep(o,t,r)),record:Cp(n.metrics.getMeter(Fd))}}async function Ep(n,e,t){try{let r=await t();for(let[o,s]of Object.entries(e.describe(r)))n.setAttribute(`redlock.${o}`,s);return r}catch(r){let o=g(r)?r:new Error(String(r));throw n.recordException(o),n.setStatus({code:Rp,message:o.message}),r}finally{n.end()}}function Cp(n){let e=(m,f)=>n.createCounter(`redlock.${m}`,{description:f,unit:"{count}"}),t=(m,f)=>n.createHistogram(`redlock.${m}.duration`,{description:f,unit:"s",advice:{explicitBucketBoundaries:[...vp]}}),r=e("rounds","Attempts to acquire a lock"),o=e("grants","Locks acquired"),s=e("refusals","Calls that did not get their lock"),i=e("extensions","Attempts to extend a lock"),a=e("losses","Locks that expired or were lost before they were released"),l=e("releases","Locks released"),d=n.createUpDownCounter("redlock.held",{description:"Locks held",unit:"{lock}"}),c=t("acquire","Time spent waiting for a lock"),u=t("hold","Time for which a lock was held");return m=>{switch(m.kind){case"round":return r.add(1,{"redlock.outcome":m.outcome});case"grant":return o.add(1),d.add(1),c.record(m.waitedMs/ro,{"redlock.outcome":"granted"});case"refusal":return s.add(1,{"redlock.outcome":m.reason}),c.record(m.waitedMs/ro,{"redlock.outcome":m.reason});case"extension":return i.add(1,{"redlock.outcome":m.outcome});case"loss":return a.add(1,{"redlock.outcome":m.reason}),d.add(-1),u.record(m.heldMs/ro,{"redlock.outcome":m.reason});case"release":return m.hadEnded||(d.add(-1),u.record(m.heldMs/ro,{"redlock.outcome":"released"})),l.add(1,{"redlock.was_held":m.wasHeld})}}}function Jn(n){return typeof n?.isOnOldMaster=="boolean"}function oo(n){return Jn(Object(n))?n.engine:n}var xp={appendonly:"yes",appendfsync:"always","no-appendfsync-on-rewrite":"no"};function Ee(n){return{syncedRun:()=>ra(n),info:()=>na(n)}}async function na(n){let e=await n(["INFO"]);if(e===void 0)return"";if(!/^\w+:.*\r?\n/m.test(String(e)))throw new X;return String(e)}async function ra(n){try{let[e,t]=await Promise.all([n(["INFO","server"]),n(["CONFIG","GET","*append*"])]),r=oa(t);return Object.entries(xp).every(([s,i])=>r.get(s)===i)?/^run_id:([0-9a-f]+)/m.exec(String(e))?.[1]:void 0}catch{return}}function oa(n){let e=Array.isArray(n)?n:[...n instanceof Map?n:Object.entries(Object(n))].flat(),t=new Map;for(let r=0;r<e.length;r+=2)t.set(String(e[r]),String(e[r+1]));return t}import{errorMonitor as Mp}from"node:events";var hn=class{#e=new Set;#t=new FinalizationRegistry(e=>this.#e.delete(e));add(e){let t=new WeakRef(e);this.#e.add(t),this.#t.register(e,t)}callAll(){for(let e of[...this.#e])e.deref()?.()}};function y(n,e){return typeof n?.[e]=="function"}var sa=Symbol.for("tidelock.listener-callbacks");function F(n,e,t){let r=Tp(n,e).find(i=>sa in i)?.[sa];if(r!==void 0){r.push(t);return}let o=[t],s=i=>{for(let a of[...o])a(i)};n.on(e,Object.assign(s,{[sa]:o}))}function Tp(n,e){let t=n.listeners?.(e);return Array.isArray(t)?t:[]}var _p=["close","reconnecting","-node","node-reconnecting","client-error"],Op=["ready","+node","refresh","node-ready","topology-change"],Ap=["connect","node-connect"],Lp=["end","disconnect"],Dd=["failover","fallback","member-ready"],ia=class{lastError;readyListeners=new hn;reconnectListeners=new hn;endListeners=new hn;#e=new WeakSet;#t=!1;#n=!1;#r;#o;lastDisconnectAtMs=e=>(this.#r=e,this.#o);noteDisconnect(){this.#o=this.#r?.monotonicMs()}noteReady(){this.lastError=void 0,this.readyListeners.callAll()}noteReply(){this.#n&&(this.#n=!1,this.reconnectListeners.callAll())}listenTo(e,{findCloseError:t,listNodes:r}){F(e,Mp,o=>{this.lastError=g(o)?Il(Wd(o)):new Error(String(o))}),F(e,"close",()=>{let o=t?.();g(o)&&(this.lastError=Wd(o))}),F(e,"ready",()=>this.noteReady());for(let o of Lp)F(e,o,()=>this.endListeners.callAll());for(let o of[e,...r?.()??[]])this.watchReconnects(o);F(e,"+node",o=>y(o,"on")&&this.watchReconnects(o))}watchReconnects(e){if(!this.#e.has(e)){this.#e.add(e),this.#t&&Ge(()=>this.#i()),F(e,"topology-change",t=>Object(t).type==="MASTER_CHANGE"&&this.#s());for(let t of[..._p,...Dd])F(e,t,()=>this.#s());for(let t of Ap)F(e,t,()=>{this.#n=this.#t});for(let t of[...Op,...Dd])F(e,t,()=>this.#i())}}#s(){this.#t||this.noteDisconnect(),this.#t=!0}#i(){this.#t&&(this.#t=!1,this.#n=!1,this.reconnectListeners.callAll())}},Bd=new WeakMap;function se(n,e={}){let{identity:t=n}=e,r=Bd.get(t);return r!==void 0||(r=new ia,y(n,"on")&&r.listenTo(n,e),Bd.set(t,r)),r}function Wd(n){let{errors:e=[]}=n,t=e[0];return n.message===""&&g(t)?t:n}var Pp=1024,Ip=["close","reconnecting","end"],so=new WeakMap,Ud=new WeakMap;function ie(n,e=n){let t=Ud.get(e);if(t!==void 0)return t;let r=n;if(y(n,"on"))for(let o of Ip)F(r,o,()=>ct(e));return ct(e)}function ct(n){let e={};return Ud.set(n,e),e}function Kd(n,e){let t=so.get(n);return t?.has(e)?!1:(t===void 0||t.size>=Pp?so.set(n,new Set([e])):t.add(e),!0)}function Hd(n,e){so.get(n)?.delete(e)}function Gd(n){so.delete(n)}var Ft="buffer() requires an ioredis, node-redis (4 or later) or GLIDE client, or an Engine",Np=n=>n;function ut(n,e,{keys:t,args:r}){return Np([n,e,String(t.length),...t,...r])}function Ce(n,e){return{connectionFor:e,send:(t,r,o)=>{if(o.wantsBuffers)throw new TypeError(Ft);return n(ut(t,r,o))}}}function er(n){return typeof n=="string"?Buffer.from(n):Array.isArray(n)?n.map(er):n}var qp=/^(?:An error was signalled by the server:? - (\w+?)(?:Error)?|([A-Z]+)): /,Vp={Response:"ERR",PermissionDenied:"NOPERM",BusyLoading:"LOADING"};function pn(n){return"onconnect"in Object(n)&&"send"in Object(n)}function aa(n){return([e="",...t])=>n.send(e,t)}function $d(n){let e=!1;return Ce(aa(n),()=>(e&&!n.connected&&ct(n),e=n.connected,ie(n)))}function io(n){return"invokeScript"in Object(n)&&"customCommand"in Object(n)}function nr(n){return"invokeScriptWithRoute"in n}function tr(n,e){return t=>n.customCommand(t,{decoder:1,...e}).catch(r=>{throw g(r)&&(r.message=r.message.replace(qp,(o,s="",i=s.toUpperCase())=>`${Vp[s]??i} `)),r})}function la(n){return Array.isArray(n)?n.flatMap(e=>(e?.key===void 0?[e]:[e.key,e.value]).map(la)):n}function ao(n){let[e,t]=[tr(n),tr(n,{decoder:0})];return{send:(r,o,s)=>{let i=ut(r,o,s);return s.wantsBuffers?t(i).then(er):e(i)},connectionFor:()=>ie(n),hidesResends:nr(n)}}var mt=class{#e=Number.NEGATIVE_INFINITY;tryStart(e){return Math.abs(e-this.#e)<5e3?!1:(this.#e=e,!0)}reset(){this.#e=Number.NEGATIVE_INFINITY}};var Fp=100,Dp=2e3,Qd=new WeakMap;function Ve(n,e){let t=Qd.get(n)??new da(n);Qd.set(n,t);let r={source:e};return{subscribe:(o,s,i=()=>{},a=new G)=>t.listen(o,{owner:r,onMessage:s,onLost:i},a),dropSubscriptions:t.dropConnections,close:()=>t.close(r)}}var da=class{#e=new Map;#t=new Map;dropConnections=()=>{for(let{close:e}of[...this.#e.values()])e()};constructor(e){e.reconnectListeners.add(this.dropConnections)}async listen(e,{owner:t,onMessage:r,onLost:o},s){let i=await t.source.resolveChannelName(e),a=t.source.serverOfChannel(i),l=this.#e.get(a)??this.#n(a,d=>t.source.open(i,d),s);return new Promise((d,c)=>{let u=R=>c(jd(R)),m={owner:t,onMessage:r,onLost:u,refuse:u},f=Wp(l,i,m),p=()=>{let{listeners:R}=f;R.delete(m)&&R.size===0&&Yd(l,i,f)},k=()=>{l.hasWorked=!0,this.#t.delete(a),m.onLost=()=>o(),d(p)};f.whenSubscribed.then(k,c)})}close(e){for(let t of[...this.#e.values()]){for(let[r,o]of[...t.channels]){let{listeners:s}=o;for(let i of s)i.owner===e&&s.delete(i)&&i.refuse();s.size===0&&Yd(t,r,o)}t.channels.size===0&&t.close()}}#n(e,t,r){let o=this.#t.get(e);if(o!==void 0&&Math.abs(r.monotonicMs()-o.atMs)<o.backoffMs)throw o.error;let s=new Map,i=new AbortController,a=m=>{if(!i.signal.aborted){this.#e.delete(e),i.abort();for(let{listeners:f}of s.values())Bp(f,m)}},l=m=>{if(!i.signal.aborted&&this.#e.get(e)?.hasWorked!==!0){let f=Math.min(o===void 0?Fp:2*o.backoffMs,Dp);this.#t.set(e,{error:jd(m),atMs:r.monotonicMs(),backoffMs:f})}a(m)},d=(m,f)=>{for(let p of s.get(m)?.listeners??[])p.onMessage(f)},c=t({signal:i.signal,onMessage:d,onLost:l}),u={channels:s,pendingUnsubscribes:new Map,whenOpen:c,hasWorked:!1,close:a};return i.signal.aborted||this.#e.set(e,u),c.catch(l),u}};function jd(n){return n instanceof Error?n:new Error("the connection was lost")}function Bp(n,e){let t=[...n];n.clear();for(let{onLost:r}of t)r(e)}function Wp(n,e,t){let r=n.channels.get(e);if(r!==void 0)return r.listeners.add(t),r;let s=(async()=>{let a=await n.whenOpen;return await n.pendingUnsubscribes.get(e),a.subscribe(e)})(),i={listeners:new Set([t]),whenSubscribed:s};return n.channels.set(e,i),s.catch(()=>Xd(n,e,i)),i}function Yd(n,e,t){if(!Xd(n,e,t))return;let{pendingUnsubscribes:r,whenOpen:o,channels:s,close:i}=n;if(s.size===0){i();return}let a=t.whenSubscribed.then(async()=>(await o).unsubscribe(e)).catch(()=>{}).finally(()=>{r.get(e)===a&&r.delete(e)});r.set(e,a)}function Xd({channels:n},e,t){return n.get(e)===t&&n.delete(e)}function Dt(n,e){let t=async()=>e();n.addEventListener("abort",()=>{t().catch(()=>{})},{once:!0})}function rr(n){let e,t=async r=>(await n(r)).slice(0,-r.length);return async r=>(e??=t(r).catch(o=>{throw e=void 0,o}),await e+r)}function lo(n,e){let t=e;return{subscribe:r=>t.subscribe(r).catch(o=>{if(!(o instanceof Error)||!/unknown command/i.test(o.message))throw o;return t=n,n.subscribe(r)}),unsubscribe:r=>t.unsubscribe(r)}}var Up=/^(?:NOPERM .* run the|ERR unknown command) ['`]eval['`]/i,ca=new WeakSet,Fe=class{script;keys;args;wantsBuffers;mayHaveRun=!1;createRetryArgs;#e;#t;#n=!1;#r;constructor(e,t,r,o=!1){this.script=e,this.keys=t,this.args=r,this.wantsBuffers=o}run(e){return this.#e=e,this.#o(e).then(void 0,t=>{if(!this.#s(t))throw t;return this.#r==="EVALSHA"?ca.add(e):ca.delete(e),this.args=this.createRetryArgs?.()??this.args,this.run(e)})}runSync(e){try{return e("EVALSHA",this.script.sha1)}catch(t){if(!this.#s(t))throw t;return e("EVAL",this.script.source)}}sendThrough(e){let t=!this.script.startsWithEval&&e.isWrapped?.("EVALSHA",this.wantsBuffers);return this.chooseCommand(t?void 0:e.connectionFor(this.keys))==="EVAL"?e.send("EVAL",this.script.source,this):e.send("EVALSHA",this.script.sha1,this)}chooseCommand(e){this.#i();let r=e!==void 0&&Kd(e,this.script.sha1)&&!(this.#e&&ca.has(this.#e)),o=this.#r??(r?"EVAL":"EVALSHA");return this.#t=e,this.#n=o==="EVAL",o}#o(e){try{return Promise.resolve(e.sendCall?.(this)??this.sendThrough(e))}catch(t){return Promise.reject(t)}}#s(e){return this.#i(),this.#r!==void 0||!g(e)?!1:(this.#n?Up.test(e.message)&&(this.#r="EVALSHA"):e.message.startsWith("NOSCRIPT")&&(this.#r="EVAL",this.#t!==void 0&&Gd(this.#t)),this.#r!==void 0)}#i(){this.#n&&this.#t!==void 0&&Hd(this.#t,this.script.sha1)}};function D(n){return(e,t,r)=>new Fe(e,t,r).run(n)}function yn(n){return e=>e(n)}var Kp="1",Hp="0";function $e({withConnection:n,onLost:e,countHandoffs:t=()=>0}){let r=0,o=!1,s=()=>r+t(),i;return(a,l,d,{timeoutMs:c,signal:u})=>(o||e(()=>{r++}),o=!0,n(async m=>{let f=s(),p=m.evaluate(a,l,d,u),k=i===f?void 0:Qp(m),R=await p,U=await $p(m,c),te=await k;if(s()!==f)throw new Error("the connection was lost before the write was known to be on disk");if(!Gp(U))throw new Error(`the write was not on disk within ${c} ms`);if(te!==void 0)throw te;return i=f,R}))}function Gp(n){let[e,t]=Array.isArray(n)&&n.length===2?n.map(q):[];if(e!==0&&e!==1||!Number.isInteger(t))throw new X;return e===1}async function $p({send:n},e){try{return await n(["WAITAOF",Kp,Hp,String(Math.ceil(e))])}catch(t){throw Yp(t)}}async function Qp({send:n}){try{if(jp(String(await n(["INFO","server"]))))return;let e=oa(await n(["CONFIG","GET","appendfsync"])).get("appendfsync");return e==="always"?void 0:new Error(`with appendfsync ${e}, this server replies to WAITAOF before the write is on disk: set appendfsync to always`)}catch(e){let t=g(e)?e.message:String(e);return new Error(`cannot check whether this server waits for its fsync, which requires INFO and CONFIG GET: ${t}`,{cause:e})}}function jp(n){let[e=0,t=0]=ua(n,"valkey")??ua(n,"redis")??[],r=ua(n,"valkey")!==void 0;return e===7&&t<=2||e>=8&&!r}function ua(n,e){return new RegExp(`^${e}_version:(\\d+)\\.(\\d+)`,"m").exec(n)?.slice(1).map(Number)}function Yp(n){return!g(n)||!/^ERR unknown command/i.test(n.message)?n:new Error("waitForDisk requires WAITAOF, which was added in Redis 7.2",{cause:n})}var ma="the connection was lost",zd=new WeakMap;function Zd(n,e){let t=zd.get(n)??new fa(n);zd.set(n,t);let{close:r,...o}=Ve(se(n),zp(n)),s=!1,i=l=>(s||t.userCount++,s=!0,t.send(l)),a=D(Ce(i,()=>t.identify()));return{name:e,evaluate:a,evaluateOnDisk:$e({withConnection:yn({evaluate:a,send:i}),onLost:l=>t.lossListeners.push(l)}),...Ee(i),...o,isClosed:()=>t.isClientClosed,close:()=>(s&&--t.userCount===0&&t.close(),s=!1,r()),leaveReplica:l=>{t.reconnectLimit.tryStart(l)&&t.discard()}}}var fa=class{userCount=0;lossListeners=[];reconnectLimit=new mt;#e;#t=new Set;#n=0;#r=!1;#o;#s;#i=new AbortController;constructor(e){this.#e=e,Xp(e,()=>{this.#r=!0,this.close(),se(e).endListeners.callAll()})}get isClientClosed(){return this.#r&&=!this.#e.connected,this.#r}identify(){return this.#a(),ie(this)}async send(e){if(this.isClientClosed)throw new Error("the Redis client is closed");this.#a();let t=await this.#l();if(t!==this.#s)throw new Error(ma);return new Promise((r,o)=>{this.#t.add(o),aa(t)(e).then(r,o).finally(()=>this.#t.delete(o))})}close(){this.#i.abort(),this.discard()}discard(){let e=this.#s;if(e!==void 0){this.#s=this.#o=void 0,ct(this),se(this.#e).noteDisconnect();for(let t of this.lossListeners)t();for(let t of this.#t)t(new Error(ma));this.#t.clear(),e.close()}}#a(){this.#s?.connected===!1&&(this.discard(),se(this.#e).lastError=new Error(ma))}#l(){return this.#o??=this.#d(),this.#o}async#d(){let e=se(this.#e);this.#i=new AbortController;let t=await Jd(this.#e,this.#i.signal,r=>{t===this.#s&&(this.discard(),r&&this.#l().catch(()=>{}))}).catch(r=>{throw this.#o=void 0,e.lastError=r,r});return this.#s=t,e.lastError=void 0,this.userCount===0?this.discard():this.#n++>0&&e.reconnectListeners.callAll(),t}};function Xp(n,e){let{close:t}=n;Reflect.defineProperty(n,"close",{value:()=>{t?.call(n),e()},configurable:!0,writable:!0})}async function Jd(n,e,t){let r=await n.duplicate();e.throwIfAborted();let o=()=>r.close();return e.addEventListener("abort",o),await r.connect().finally(()=>e.removeEventListener("abort",o)),await new Promise(s=>Gr(s)),r.onconnect=()=>{t(!0),r.close()},r.onclose=()=>t(!1),r}function zp(n){return{resolveChannelName:async e=>e,serverOfChannel:()=>"",open:async(e,{signal:t,onLost:r,onMessage:o})=>{let s=await Jd(n,t,()=>r());return Dt(t,()=>s.unsubscribe()),Dt(t,()=>s.close()),t.aborted&&s.close(),{subscribe:i=>s.subscribe(i,a=>o(i,a)),unsubscribe:i=>s.unsubscribe(i)}}}}var co=class n extends Error{static{pe(n,"CommandError")}code;constructor(e){super(en(e.text)),this.name="CommandError",this.code=e.code}};function ha(n,e,t,r){return Reflect.get(globalThis,xd)?.(),nc(n,new Fe(e,t,r))}function tc(n){return{send:async(...e)=>ec(n,()=>rc(n,...e)),sendCall:async e=>ec(n,()=>nc(n,e)),connectionFor:()=>n}}function nc(n,e){return e.runSync((t,r)=>rc(n,t,r,e))}function rc(n,e,t,r){let{keys:o,args:s,wantsBuffers:i}=r;return i?er(n.callBuffer?.(...ut(e,t,r))):e==="FCALL"?n.call?.(...ut(e,t,r)):e==="EVAL"?n.eval(t,o,s):n.evalsha(t,o,s)}function ec(n,e){return n.whenResponsive?.()?.then(e)??e()}function uo({source:n},e,t){return["EVAL",n,String(e.length),...e,...t]}var oc={push:()=>{},answer:()=>{},close:()=>{},describe:()=>({addr:"in-process",laddr:"in-process",fd:-1,inputBytes:0,outputBytes:0})};async function ya(n,e){let t=a=>{},r=a=>{},o=n.clients.open({...oc,answer:a=>t(a),close:()=>r(new Error("the engine has closed the connection"))}),s=()=>new Promise((a,l)=>[t,r]=[a,l]),i=async a=>{let l=a.map(Pt),d=n.executor.execute(o,n.commands.find(l[0]),l),u=n.logSync.beforeReplies?.()??d??await s(),m=n.replyLoss?.intercept(o,l,u);if(m!==void 0)throw m;return pa(u)};try{return await e({send:i,evaluate:(a,l,d)=>i(uo(a,l,d))})}finally{n.clients.close(o)}}function pa(n){if(typeof n=="string")return en(n);if(typeof n!="object"||n===null)return n;if(!("kind"in n))return n.map(pa);if(n.kind==="error")throw new co(n);return n.kind==="map"?pa(n.flat):n.kind==="status"||n.kind==="verbatim"?en(n.text):n}var Zp=2;function ga(n,e,t){let r=n.clients.open({...oc,push:o=>{let s=Jp(o)?o.items[Zp]:void 0;typeof s=="string"&&t(en(s))}});return n.pubsub.subscribe(r,Pt(e)),()=>n.clients.close(r)}function Jp(n){return typeof n=="object"&&n!==null&&"items"in n}function sc(n,e){let{engine:t}=n,r=s=>{let i=n.isHeldUp&&"advance"in n.getCore().world,a=s();return i?(a.catch(()=>{}),Promise.reject(new Error("the request timed out, because the engine is stalled or paused, or the connection is half-open"))):a},o=s=>r(()=>n.send(s));return{name:e,evaluate:(s,i,a)=>n.isImmediate?ha(t,s,i,a):o(uo(s,i,a)),subscribe:async(s,i,a)=>{let l=m=>n.deliver(()=>i(m)),d=ga(n.getCore(),s,l),c=n.on("close",()=>{u(),a?.()}),u=()=>{c(),d()};return u},evaluateOnDisk:$e({withConnection:async s=>{let i=()=>ya(n.getCore(),s);return r(()=>n.transmit?.(i)??i())},onLost:s=>n.on("close",s)}),...Ee(async s=>n.isImmediate?t.call?.(...s):o(s)),leaveReplica:()=>{Promise.resolve().then(()=>n.isOnOldMaster&&n.reconnect())},isClosed:()=>n.isClosed,isReconnecting:()=>!n.isConnected&&!n.isClosed}}function ic(n,e){let t=n.core;return{name:e,evaluate:(r,o,s)=>ha(n,r,o,s),subscribe:(r,o)=>Promise.resolve(ga(t,r,o)),evaluateOnDisk:$e({withConnection:r=>ya(t,r),onLost:()=>{}}),...Ee(async r=>n.call?.(...r))}}import{createHash as ey}from"node:crypto";var ty="local function id(s,f) return tostring(redis.pcall('INFO',s)):match(f..':(%w+)') or '' end",ny=1024,ac=new WeakMap;function lc(n,e){let{addresses:t=[],requestTimeout:r}=n.config??{},o=nr(n),s=o||t.length>1?void 0:t[0],i=D(ao(n)),a=new WeakMap;return{name:s===void 0?e:`${s.host}:${s.port??6379}`,isCluster:o,evaluate:async(l,d,c)=>{let u=a.get(l)??ry(l);a.set(l,u);let m=await i(u,d,c),[f,p=null]=Array.isArray(m)?m:[];if(typeof f!="string")throw new X;return sy(n,f||await oy(n,d[0])),p},maxQueueMs:()=>r,isClosed:()=>n.isClosed===!0,...s&&Ee(l=>tr(n)(l).then(la))}}function ry({name:n,source:e}){let t=`${e.replace(/^(#!.*\n)?/,"$1local reply=(function() ")}
+end)() ${ty} return {id('server','run_id')..id('replication','master_replid'),reply}`;return{name:n,source:t,sha1:ey("sha1").update(t).digest("hex")}}async function oy(n,e){let r=await tr(n,nr(n)?{route:{type:"primarySlotKey",key:e}}:{})(["CLIENT","INFO"]).catch(o=>{throw new Error(`with GLIDE, locks need INFO or CLIENT INFO to detect restarts: ${o.message}`,{cause:o})});return String(r).split(" ",2).join()}function sy(n,e){let t=ac.get(n)??new Set;if(ac.set(n,t),t.has(e))return;let r=t.size===0;(!nr(n)||t.size>=ny)&&t.clear(),t.add(e),!r&&(ct(n),se(n).reconnectListeners.callAll())}function mo(n,e,t){if("internal_send_command"in n)throw new TypeError(`${e} is a node-redis 3 client: ${t} require node-redis 4 or later, or ioredis 5`)}var iy=Symbol("unused"),ay=()=>{};function ae(n){let e=or(()=>n.off?.(iy,ay));return y(e,"off")?e:n}function or(n){let e=n();return typeof e=="object"&&e!==null&&e===n()?e:void 0}var Qe=n=>n;function ka(n){let e=Object.getPrototypeOf(n),t=y(e,"createBuiltinCommand")?e:n;return Qe(t).createBuiltinCommand?.("evalsha")?.string}function ba(n){let e={},t=o=>{e=o};try{ka(n)?.call({sendCommand:t,options:{}},"",0)}catch{return}return Array.isArray(e.args)&&y(e,"toWritable")&&y(e,"transformReply")?e.constructor:void 0}function dc(n){let e={addedBuiltinSet:new Set};try{Qe(Object.getPrototypeOf(n)).addBuiltinCommand?.call(e,"sendCommand")}catch{return}return e.sendCommand}function cc(n){return ba(n)?.checkFlag?.("ENTER_SUBSCRIBER_MODE","ssubscribe")===!0}function uc(n,e){return Qe(n).connectionPool?.getInstanceByKey?.(e)}function wa(n){let e=Qe(n).offlineQueue;return["peekBack","shift","push"].every(r=>y(e,r))&&typeof e?.length=="number"?e:void 0}function Ra(n){return Qe(n).offlineQueue?.length??0}function va(n){let e=n?.command;return y(e,"reject")?e:void 0}function mc(n){let e=Qe(n).condition?.select;return typeof e=="number"?e:void 0}function fc(n){return Qe(n).manuallyClosing===!0}function hc(n){let e=Qe(n);return!Object.hasOwn(n,"reconnectTimeout")||!ly(e.reconnectTimeout)?!1:(clearTimeout(e.reconnectTimeout),e.reconnectTimeout=null,!0)}function ly(n){return typeof n=="number"||y(n,"unref")}function Bt(n){return Qe(n).stream}var pc=new WeakSet;function fo(n,e){if(pc.has(n))return!0;if(typeof n!="function"||typeof e!="function")return!1;let t=Function.prototype.toString.call(n)===Function.prototype.toString.call(e);return t&&pc.add(n),t}var dy={script:{strings:["evalsha","eval"],buffers:["evalshaBuffer","evalBuffer"]},function:{strings:["fcall"],buffers:["fcallBuffer"]}},cy=/^(?:bound )+$/;function ft(n){let e=ka(n),t=s=>(i,a)=>dy[i==="FCALL"?"function":"script"][a?"buffers":"strings"].every(s),r=(s,i)=>fo(Reflect.get(s,i),e),o=s=>cy.test(Reflect.get(n,s)?.name)&&r(ae(n),s);return{isStock:t(s=>r(n,s)),isForwarded:t(s=>r(n,s)||o(s))}}function De(n){return y(n,"duplicate")?or(()=>n.options)??n:n}var uy=["connecting","connect","close"];function Wt(n){let e=ae(n);return se(e,{identity:De(n),findCloseError:()=>K(()=>Bt(e)?.errored),listNodes:()=>e.nodes?.()??[]})}function Sa(n){let{status:e}=n;return e==="end"?!0:(e==="reconnecting"||e==="disconnecting")&&fc(n)}function yc(n,{lastError:e}){return n.status==="reconnecting"?!Sa(n):e!==void 0&&uy.includes(n.status)}function gc(n){n.status==="reconnecting"&&hc(n)&&n.connect().catch(()=>{})}var gn=class{#e;#t=new WeakSet;#n;constructor(e){this.#e=e}track(e){return(...t)=>{let r=Ra(this.#e),o=e(...t);return Ra(this.#e)>r&&this.#r(),o}}withdraw(e){let t=K(()=>wa(this.#e));if(this.#n=e,t!==void 0)for(let r=t.length;r>0;r--){let o=t.shift(),s=va(o);s!==void 0&&this.#t.has(s)?s.reject(e):t.push(o)}}#r(){let e=va(wa(this.#e)?.peekBack());e!==void 0&&(this.#t.add(e),this.#n!==void 0&&this.withdraw(this.#n))}};var my=[["INFO","server"],["CONFIG","GET","appendfsync"],["PING"]],Ea=new WeakMap;function ho(n,e,t){return async r=>{let o=Ea.get(n)??fy(t);return Ea.set(n,o),await o.catch(s=>{throw Ea.delete(n),s}),e(r)}}async function fy(n){let e=new AbortController,t=AbortSignal.timeout(1e4);t.addEventListener("abort",()=>e.abort());try{let r=await hy(n,e.signal);if(await Promise.allSettled(my.map(o=>r?.send(o))),t.throwIfAborted(),r?.isOpen()===!1)throw new Error("the server closes the connection when it receives INFO or CONFIG, as a proxy such as twemproxy does")}finally{e.abort()}}async function hy(n,e){try{let t=await n(e);return await t.send(["PING"]),t}catch{return}}var Ca=new WeakMap;function po(n,e){return{isReconnecting:e.isReconnecting,lastFailedProbeAtMs:()=>Ca.get(n)?.lastFailedAtMs??Number.NEGATIVE_INFINITY,probeServer:t=>{let r=Ca.get(n)??new xa(n);Ca.set(n,r),r.runIfDue(e,t).catch(()=>{})}}}var xa=class{lastFailedAtMs=Number.NEGATIVE_INFINITY;#e;#t=!1;#n=Number.NEGATIVE_INFINITY;#r=!1;#o=()=>{this.#r=!1};constructor(e){this.#e=e,e.readyListeners.add(this.#o)}async runIfDue(e,t){let r=t.monotonicMs(),o=this.#r?5e3:95;if(this.#t||Math.abs(r-this.#n)<o)return;this.#t=!0,this.#n=r;let s=await py(e.open,t);this.#t=!1,this.#r=s&&e.isReconnecting(),s||(this.lastFailedAtMs=r),this.#r&&(this.#e.lastError=void 0,e.reconnectNow?.())}};async function py(n,e){let t=new AbortController,r=e.setTimer(()=>t.abort(),2e3);try{return await(await n(t.signal)).send(["PING"]),!0}catch{return!1}finally{r.cancel(),t.abort()}}async function Ut(n,e){return(await Ta(n,[e]))[0]??e}async function Ta(n,e){let t=JSON.stringify(e),r=await n.send("EVAL","return {ARGV[1], KEYS}",{keys:e,args:[t]});if(!Array.isArray(r)||String(r[0])!==t)throw new X;return r[1].map(String)}function kn(n,e=""){return typeof e=="string"&&typeof n=="string"?Kn(Pt(e+n)):Kn(Gl(Buffer.concat([Buffer.from(e),Buffer.from(n)])))}var yy=Array.from({length:256},(n,e)=>`\r
+$${e}\r
+`),yo=class{#e=new Map;encode(e){let t=e.length>20?kc(e,!1):ky(this.#t(e),e);return Buffer.byteLength(t)>t.length?kc(e,!0):t}#t(e){let t=this.#e.get(e[0])??[],r=t[e.length];return r?.args.every((o,s)=>o===void 0||o===e[s])?r:(this.#e.size>=64&&this.#e.clear(),this.#e.set(e[0],t),t[e.length]=gy(e.map((o,s)=>r&&r.args[s]!==o?void 0:o)))}};function gy(n){let e=[[bc(n.length)]];for(let t of n)t===void 0?e.push([]):e.at(-1)?.push(Ma(t.length),t);return e.at(-1)?.push(`\r
+`),{args:n,texts:e.map(t=>t.join(""))}}function ky(n,e){let t=n.texts[0];for(let r=0,o=1;r<e.length;r++)n.args[r]===void 0&&(t=t+Ma(e[r].length)+e[r]+n.texts[o++]);return t}function kc(n,e){let t=new Array(2*n.length+2);t[0]=bc(n.length);for(let r=0;r<n.length;r++){let o=n[r];t[2*r+1]=Ma(e?Buffer.byteLength(o):o.length),t[2*r+2]=o}return t[2*n.length+1]=`\r
+`,t.join("")}function bc(n){return`*${n+1}\r
+$7\r
+evalsha`}function Ma(n){return yy[n]??`\r
+$${n}\r
+`}var by=/^(?:MOVED|ASK|TRYAGAIN|CLUSTERDOWN) /,wy="evalsha",vc=[],wc=new WeakMap;function Sc(n){let e=wc.get(n)??Ry(n);return wc.set(n,e),e}function Ry(n){let e=vy(n),t=Sy();return(r,o,s,i)=>{let{script:a,keys:l,args:d}=r,c=!s.keyPrefix&&(i||l.every(Rc)&&d.every(Rc)),u=c&&i?t(a.sha1,l,d):void 0,m=u?.commandArgs??Ec(a.sha1,l,d),f=new e(wy,c?vc:m,s);return c&&(f.args=m),f.call=r,f.client=o,f.isOnCluster=f.client.isCluster===!0,f.text=u?.resp,f.isUnanswered=!1,f}}var Rc=n=>typeof n=="string";function vy(n){return class extends n{toWritable(t=K(()=>Bt(this.client))??this.client){let{call:r}=this;return r===void 0?super.toWritable(t):(r.mayHaveRun||=this.isUnanswered,this.isUnanswered=!0,this.isOnCluster&&this.watchForRedirection(),r.chooseCommand(t)==="EVALSHA"?this.text??super.toWritable(t):new n("eval",[r.script.source,...this.args.slice(1)]).toWritable(t))}watchForRedirection(){let{reject:t}=this;this.reject=r=>{by.test(r.message)&&(this.isUnanswered=!1),t.call(this,r)}}transformReply(t){return this.text!==void 0&&(this.args=vc),this.call=this.text=void 0,super.transformReply(t)}}}function Sy(){let n=new yo,e=(o,s,i)=>{let a=Ec(o,s,i);return{sha1:o,keys:s,scriptArgs:i,commandArgs:a,resp:n.encode(a)}},t,r;return(o,s,i)=>{if(t===void 0||t.scriptArgs!==i||t.keys!==s||t.sha1!==o){let l=r?.scriptArgs===i&&r.keys===s&&r.sha1===o?r:e(o,s,i);r=t,t=l}return t}}function Ec(n,e,t){let r=new Array(2+e.length+t.length);r[0]=n,r[1]=String(e.length);for(let o=0;o<e.length;o++)r[2+o]=e[o];for(let o=0;o<t.length;o++)r[2+e.length+o]=t[o];return r}var Ey=16*16384;function ye(n,e=!1){let t=n,{isStock:r,isForwarded:o}=ft(t),s=xy({send:Ty(t),isWrapped:(c,u)=>!o(c,u),connectionFor:([c])=>Cy(t,c),findDecodingOption:()=>(t.options?.redisOptions??t.options)?.stringNumbers?"stringNumbers":void 0}),i=ba(t),a=My(t);if(i===void 0||a===void 0||e&&!r("EVALSHA"))return s;let l=Sc(i),d=({wantsBuffers:c})=>({replyEncoding:c?null:"utf8",keyPrefix:t.options?.keyPrefix,errorStack:t.options?.showFriendlyErrorStack?new Error:void 0});return{...s,send:(c,u,m)=>{if(!r(c,m.wantsBuffers))return s.send(c,u,m);let{keys:f,args:p}=m,k=[u,String(f.length),...f,...p];return a(new i(c.toLowerCase(),k,d(m)),f[0])},sendCall:c=>!e&&!r("EVALSHA",c.wantsBuffers)?s.sendCall(c):a(l(c,t,d(c),e),c.keys[0])}}function Cy(n,e){let t=e===void 0||n.slots===void 0?void 0:uc(n,_a(n,e)?.[0]);return t===void 0?ie(n,De(n)):ie(t)}function _a(n,e){return n.slots?.[kn(e,n.options?.keyPrefix)]}async function Cc(n,[e="",...t]){if(n.options?.enableAutoPipelining!==!0)return n.call(e,...t);let[[r,o]=[]]=await n.pipeline().call(e,...t).exec();if(r)throw r;return o}function xy(n){return{...n,sendCall:e=>{let t=n.connectionFor(e.keys);return e.sendThrough(n).catch(r=>{throw e.mayHaveRun||=n.connectionFor(e.keys)!==t,r})}}}function Ty(n){let e=n;return(t,r,{keys:o,args:s,wantsBuffers:i})=>{let a=t.toLowerCase()+(i?"Buffer":"");if(!y(n,a))throw new TypeError(i?Ft:`the client has no ${a}() method`);let l=t==="FCALL"?String(o.length):o.length;return Promise.resolve(e[a]?.(r,l,...o,...s))}}function My(n){if(!n.options?.enableAutoPipelining)return t=>n.sendCommand(t);let e=dc(n);if(e!==void 0)return(t,r="")=>n.options?.autoPipeliningIgnoredCommands?.includes(t.name)?n.sendCommand(t):(n.slots!==void 0&&(t.toString=()=>_y(n,r)),e.call(n,t))}function _y(n,e){if(typeof e=="string")return e;let t=String(_a(n,e));for(let r=0;r<Ey;r++)if(String(_a(n,String(r)))===t)return String(r);return String(e)}var go=class{#e;#t;#n;constructor(e,t){this.#t=t,this.#e=e,this.#n=ft(e).isStock("EVALSHA")?"safe":"unknown"}get isSafe(){return this.#n==="safe"}whenSafe(e,t){this.#n==="safe"&&t(),this.#n==="unknown"&&(this.#n="checking",Ut(ye(this.#e),e).then(r=>{this.#n=r===(this.#e.options?.keyPrefix??"")+e?"safe":"unsafe",this.isSafe?t():Oy(this.#t)}).catch(()=>{this.#n="unknown"}))}};function Oy(n){W("TIDELOCK_CLIENT",`Redis at ${n} is now a replica, and tidelock can't move the locks to the new master, because the client's wrapper rewrites keys. Lock calls fail until the client reconnects. Set reconnectOnError, or use keyPrefix instead of the wrapper.`)}function xc(n){let e=0,t=!1,r,o=()=>{r=Bt(n)};return()=>(t?n.status==="ready"&&(r===void 0||Bt(n)!==r)&&e++:F(n,"connect",o),t=!0,o(),e)}var Ay={lazyConnect:!0,failoverDetector:!1,reconnectOnError:null},Tc=new WeakMap;function Mc(n){let e=Tc.get(n)??new Oa(n);return Tc.set(n,e),e}var Oa=class{current;#e=new WeakSet;#t=0;#n=new Set;#r;#o=new mt;#s;#i;constructor(e){this.#r=e}addUser(e){this.#e.has(e)||this.#t++,this.#e.add(e)}removeUser(e){this.#e.delete(e)&&--this.#t===0&&this.#l()}track(e){return new Promise((t,r)=>{this.#n.add(r),Promise.resolve(e).then(t,r).then(()=>this.#n.delete(r))})}open(e,t){let r=mc(e);if(e.status!=="ready"||r===void 0||!this.#o.tryStart(t))return;if(this.#s===void 0)for(let s of["close","select"])F(e,s,()=>this.#l());this.#s=e,ko(this.#i);let o=e.duplicate({...Ay,db:r});this.#i=o,this.#a(o),o.connect().catch(()=>{})}#a(e){let t=!1;e.on("error",()=>{}),e.on("ready",()=>{t=!0,e===this.current?this.#r.reconnectListeners.callAll():e!==this.#i?ko(e):(this.#i=void 0,this.#d(e))}),e.on("close",()=>{t&&e===this.current&&this.#r.noteDisconnect(),t=!1}),e.on("end",()=>e===this.current&&this.#l())}#l(){ko(this.#i),this.#i=void 0,this.#e=new WeakSet,this.#t=0,this.current!==void 0&&(this.#o.reset(),this.#d(void 0))}#d(e){if(this.current?.status!=="ready")for(let t of this.#n)t(new Error("the connection to the master was closed"));this.#n.clear(),ko(this.current),this.current=e,!K(()=>this.#s?.status!=="ready")&&(this.#r.noteDisconnect(),this.#r.reconnectListeners.callAll())}};function ko(n){n?.status!=="end"&&n?.disconnect()}var Ly={autoResendUnfulfilledCommands:!1,autoResubscribe:!1,commandTimeout:void 0,enableAutoPipelining:!1,enableOfflineQueue:!0,enableReadyCheck:!1,failoverDetector:!1,keyPrefix:"",lazyConnect:!0,maintNotifications:"disabled",monitor:!1,protocol:2,replyMapping:"legacy",reconnectOnError:null,retryStrategy:null,sentinelRetryStrategy:()=>null,socketTimeout:void 0},_c="";function Oc(n){return{resolveChannelName:ft(n).isForwarded("EVAL")?async e=>(n.options?.keyPrefix??"")+e:rr(e=>Ut(ye(n),e)),serverOfChannel:()=>_c,open:(e,t)=>Ic(n,t,!1)}}function Ac(n){let e=t=>n.slots?.[Le(t)]?.[0]??_c;return{resolveChannelName:rr(t=>Ut(ye(n),t)),serverOfChannel:e,open:async(t,r)=>{let o=e(t),s=({options:a})=>`${a?.host}:${a?.port}`===o,i=n.nodes("master").find(s);if(i===void 0)throw new Error("the client does not yet know which node has the slot");return Ic(i,r,!0)}}}async function Lc(n,e){let t=Pc(n,e);return t.on("error",()=>{}),await t.connect(),{send:r=>t.call(...r),isOpen:()=>t.status!=="end"}}function Pc(n,e){let t=n.duplicate(Ly);return Dt(e,()=>{t.status!=="end"&&t.disconnect()}),t}async function Ic(n,{signal:e,onLost:t,onMessage:r},o){let s=Pc(n,e);for(let d of["error","close","end","moved"])s.on(d,t);for(let d of["message","smessage"])s.on(d,r);await s.connect();let i={subscribe:d=>s.subscribe(d),unsubscribe:d=>s.unsubscribe(d)},{ssubscribe:a,sunsubscribe:l}=s;return!o||!cc(s)||!a||!l?i:lo(i,{subscribe:d=>a.call(s,d),unsubscribe:d=>l.call(s,d)})}function qc(n,e){let t=Wt(n),r=Mc(t),o=Nc(n),s=new go(n,e),i=o,a=!1,l="",d=()=>r.current===void 0||!s.isSafe?o:(a||r.addUser(o),i.client!==r.current&&(i=Nc(r.current)),i),c=u=>{a||(r.addUser(o),r.open(ae(n),u))};return{evaluate:(u,m,f)=>{l=m[0]??l;let p=d(),k=p.evaluate(u,m,f);return p===o?k:r.track(k)},evaluateOnDisk:(...u)=>d().evaluateOnDisk(...u),syncedRun:()=>d().syncedRun(),info:()=>d().info(),connectionError:()=>d().connectionError(),isReconnecting:()=>d().isReconnecting(),probeServer:u=>d().probeServer(u),lastFailedProbeAtMs:()=>d().lastFailedProbeAtMs(),...Ve(t,Oc(n)),leaveReplica:u=>s.whenSafe(l,()=>c(u)),withdrawRequests:u=>{a=!0,o.withdrawRequests(u),r.removeUser(o)}}}function Nc(n){let e=ae(n),t=Wt(n),r=new gn(e),o=l=>Lc(n,l),s=r.track(D(ye(n,!0))),i=r.track(l=>Cc(n,l)),a=ho(De(n),i,o);return{client:n,evaluate:s,withdrawRequests:l=>r.withdraw(l),evaluateOnDisk:$e({withConnection:yn({evaluate:s,send:a}),onLost:l=>F(e,"close",l),countHandoffs:xc(e)}),...Ee(a),...po(t,{isReconnecting:()=>yc(e,t),open:o,reconnectNow:()=>gc(e)}),connectionError:()=>t.lastError}}function bo(n,e){mo(n,e,"locks");let t=Fc(n)??e;if(!qy(n))return{name:t,evaluate:Ny(n)};let r=ae(n);return{name:t,isCluster:n.isCluster===!0,maxQueueMs:()=>Iy(r.options),isClosed:()=>Sa(r),...n.isCluster===!0?Py(n):qc(n,t)}}function Py(n){let e=new gn(ae(n));return{evaluate:e.track(D(ye(n,!0))),withdrawRequests:t=>e.withdraw(t),...Ve(Wt(n),Ac(n))}}function Iy(n={}){return n.enableOfflineQueue===!1?0:(n.redisOptions??n).commandTimeout}function Ny(n){let e=D(ye(n,!0));return async(t,r,o)=>{let s=await e(t,r,o);if(s===void 0)throw new TypeError("eval() or evalsha() returned undefined: locks require a client that returns promises");return s}}function qy(n){return y(n,"duplicate")&&y(n,"on")}var Vy="mymaster";function Vc(n){let{sentinels:e}=n.options??{};if(!Array.isArray(e)||e.length===0)return;let t=e.map(({host:r,port:o})=>`${r??"localhost"}:${o??26379}`);return`${Fc(n)} (${t.sort().join(", ")})`}function Fc(n){let{options:e,isCluster:t}=n;if(e===void 0||t===!0)return;let{path:r,host:o,port:s,name:i,sentinels:a,Connector:l}=e;if(typeof l!="function")return Array.isArray(a)&&a.length>0?`sentinel:${i??Vy}`:typeof r=="string"?r:typeof s=="number"?`${o??"localhost"}:${s}`:void 0}import{subscribe as By}from"node:diagnostics_channel";var bn=n=>y(n,"getSlotMaster"),ht=n=>y(n,"getMasterNode"),wo=n=>y(n,"release")&&y(n,"withTypeMapping"),pt=n=>y(n,"execute"),je=n=>!y(n,"withTypeMapping");function wn(n){let e=n;return e.options?.legacyMode===!0?e.v4??n:n}var Dc="node-redis:connection:handoff",Ye=n=>n,Fy=n=>or(()=>Ye(n)._self);function M(n){return Fy(n)??ae(n)}function Ro(n){return!je(n)&&typeof Ye(n)._self!="object"}function Rn(n){return Ye(n).options??Ye(n)._options}function Xe(n){return{...Ye(n).commandOptions,...Ye(n)._commandOptions}}function Bc(n,e){let t=M(n);if(!Dy(t))return n.withTypeMapping(e);let r={value:{...Xe(n),typeMapping:e}},o=n.withTypeMapping===t.withTypeMapping?n:t;return Object.create(o,{commandOptions:r,_commandOptions:r})}function Dy(n){if(!(ht(n)||wo(n))||!("commandOptions"in n))return!1;let e={};return Object.create(n,{_commandOptions:{value:{typeMapping:e}}}).commandOptions?.typeMapping!==e}function vo(n){return!je(n)&&(pt(n)||y(M(n),"_execute"))}function Be(n,e){let t=e;return pt(n)?Ye(n).execute(t):Ye(M(n))._execute(!1,t)}function Wc(n,e){if(pt(e))return Object.create(e,{execute:{value:r=>r(n)}});let t=Object.create(M(e),{_execute:{value:(r,o)=>o(n)}});return Object.create(e,{_self:{value:t},commandOptions:{value:Ye(e).commandOptions}})}var So={count:0,isSubscribed:!1};function Uc(){return So.isSubscribed||By(Dc,()=>So.count++),So.isSubscribed=!0,So.count}function xe(n){return se(M(n))}function Aa(n,e){let t=M(n),r=xe(t);return po(r,{isReconnecting:()=>r.lastError!==void 0&&t.isOpen===!0&&t.isReady!==!0,open:e})}var Kc=new WeakMap,Eo=class{#e;#t;constructor(e){let t=M(e);this.#e=Kc.get(t)??{unanswered:new Set,withdrawn:new Set},Kc.set(t,this.#e)}send(e,t){let r=new AbortController,o=t(Wy(e,r.signal)),s=this.#n(()=>r.abort(),o);return this.#t!==void 0&&Hc(this.#t).then(()=>this.#r([s])),o}async sendOnVersion4(e,t){if(e())return t({});let r=new AbortController,o=()=>e()||r.abort();this.#t!==void 0&&o();let s=t({signal:r.signal});return this.#n(o,s),s}async withdraw(e){await Hc(e),this.#t=e,this.#r([...this.#e.unanswered].filter(({owner:t})=>t===this))}#n(e,t){let r={owner:this,abort:e},o=()=>{this.#e.unanswered.delete(r),this.#e.withdrawn.delete(r),this.#o()};return this.#e.unanswered.add(r),t.then(o,o),r}#r(e){let{unanswered:t,withdrawn:r}=this.#e;for(let o of e)t.has(o)&&r.add(o);this.#o()}#o(){let{unanswered:e,withdrawn:t}=this.#e;if(t.size!==0)for(let r of[...e].reverse()){if(!t.delete(r))return;e.delete(r),r.abort()}}};function Hc(n){return new Promise(e=>n.defer(()=>n.defer(e)))}function Wy(n,e){let{withCommandOptions:t}=n;return typeof t!="function"?n:t.call(n,{abortSignal:e,...Xe(n)})}var Uy={clientSideCache:void 0,commandsQueueMaxLength:void 0,disableOfflineQueue:!1,emitInvalidate:void 0,keyPrefix:void 0,legacyMode:!1,maintNotifications:"disabled",pingInterval:void 0},Ky=new Error("the client must not renew a lost subscription"),La="";function $c(n,e){return{resolveChannelName:e,serverOfChannel:()=>La,open:(t,r)=>Pa(xo(n,r.signal),r,!1)}}function Qc(n,e){return{resolveChannelName:e,serverOfChannel:()=>La,open:async(t,r)=>{let o=await Be(n,async i=>i),s=xo(o,r.signal);return ht(n)&&(o.on("end",r.onLost),r.signal.addEventListener("abort",()=>o.off("end",r.onLost))),Pa(s,r,!1)}}}function jc(n,e){let t=r=>n.getSlotMaster(Le(r));return{resolveChannelName:e,serverOfChannel:r=>{let{address:o,id:s}=t(r);return o??s??La},open:async(r,o)=>{let s=t(r),i=s.client??await n.nodeClient?.(s);if(i===void 0)throw new Error("the cluster has no client for the master of this slot");return Pa(xo(i,o.signal),o,!0)}}}async function Co(n,e){let t=xo(n,e),r=!0;return t.on("error",()=>{r=!1}),await t.connect(),{send:o=>t.sendCommand([...o]),isOpen:()=>r}}function xo(n,e){e.throwIfAborted();let t=()=>(o.destroy!==void 0&&Gc(o).catch(()=>{}),Ky),r={...n.options?.socket,reconnectStrategy:t,socketTimeout:void 0},o=n.duplicate({...Uy,...Hy(n),socket:r}),s=new Promise(i=>{for(let a of["connect","error"])o.on(a,i)});return Dt(e,()=>s.then(()=>Gc(o))),o}function Hy({options:n}){return n?.credentialsProvider?.type==="streaming-credentials-provider"?{}:{RESP:2}}async function Pa(n,{onLost:e,onMessage:t},r){for(let l of["error","end","sharded-channel-moved"])n.on(l,e);await n.connect();let o=(l,d)=>t(d,l),s={subscribe:l=>n.subscribe(l,o),unsubscribe:l=>n.unsubscribe(l)},{sSubscribe:i,sUnsubscribe:a}=n;return!r||!i||!a?s:lo(s,{subscribe:l=>i.call(n,l,o),unsubscribe:l=>a.call(n,l)})}async function Gc(n){n.destroy!==void 0?await n.destroy():await n.disconnect?.()}var Yc={EVAL:"eval",EVALSHA:"evalSha",FCALL:"fCall"},[Xc,zc,Gy]=[36,43,58],$y={[Xc]:Buffer,[zc]:Buffer},Zc=(n,e)=>e(n);function yt(n,e={}){let{withView:t=Zc}=e,r=n,o=()=>ie(M(r)),s={send:(...i)=>t(r,a=>Jc(a,i)),connectionFor:o,isWrapped:i=>To(r,i),findDecodingOption:i=>eu(Xe(r).typeMapping,i)};return bn(r)?{...s,connectionFor:([i])=>jy(r,i,e)??o()}:vo(r)&&!Ro(r)?Qy(s,r,e):{...s,hidesResends:ht(r)||wo(r)}}function To(n,e){if(wn(n)!==n)return!1;let t=n[Yc[e]]??n.evalSha;return!fo(t,Object.getPrototypeOf(n)?.EVALSHA)}function Qy(n,e,t){let{withView:r=Zc,onBorrow:o}=t,s=Xe(e).typeMapping,i=l=>{let d=To(e,"EVALSHA")?M(e):e;return r(d,c=>Be(d,u=>(o?.(M(u)),s??=Xe(u).typeMapping,l({send:(...f)=>Jc(c,f,u),connectionFor:()=>ie(M(u))},u))))},a=l=>{o===void 0||l.isOpen!==!0||Be(l,async d=>o(M(d))).catch(()=>{})};return{...n,connectionFor:()=>{},borrow:i,get hidesResends(){return!pt(e)&&To(e,"EVALSHA")},sendCall:l=>{if(To(e,"EVALSHA")){let c=M(e);return l.sendThrough(n).finally(()=>a(c))}let d=0;return i(c=>(l.mayHaveRun||=d++>0,l.sendThrough(c)))},findDecodingOption:l=>eu(s,l)}}function Jc(n,[e,t,r],o){let{keys:s,args:i,wantsBuffers:a=!1}=r;if(je(n)&&(a||e==="FCALL"||bn(n))){if(a&&!y(n,"sendCommand"))throw new TypeError(Ft);let c=bn(n)?[s[0],!1]:[];return wn(n).sendCommand(...c,ut(e,t,r),{returnBuffers:a})}let l=a?Bc(n,$y):wn(n),d=o===void 0?l:Wc(o,l);return Promise.resolve(d[Yc[e]](t,{keys:[...s],arguments:[...i]}))}function eu(n,e){return!n||e?void 0:n[Gy]===String||n[Xc]===Buffer||n[zc]===Buffer?"typeMapping":void 0}function jy(n,e,{onBorrow:t}){if(e!==void 0)try{let r=n.getSlotMaster(kn(e,Rn(n)?.keyPrefix));return r.client!==void 0&&y(r.client,"on")&&t?.(M(r.client)),Yy(r)}catch{return}}function Yy(n){return ie(M(n.client??n))}var tu=6379,Xy=5e3;function Ia(n,e){if(ig(n))throw new TypeError(`${e} is the callback API from node-redis's legacy(): pass the client itself`);let t=new Eo(n),r=Zy(n,e,t),o=zy(M(n)),s=xe(n);return{...r,...Ro(n)&&y(n,"on")&&{weakness:"several-databases"},evaluate:async(i,a,l,d)=>{o();let c=await r.evaluate(i,a,l,d);return s.noteReply(),c},maxQueueMs:()=>Jy(n),isClosed:o,withdrawRequests:(i,a)=>t.withdraw(a)}}function zy(n){let e=n.isOpen===!0;return()=>(e||=n.isOpen===!0,e&&n.isOpen===!1)}function Zy(n,e,t){return bn(n)?og(n,e,t):ht(n)?rg(n,e,t):pt(n)?ng(n,e,t):y(n,"duplicate")?eg(n,e,t):{name:e,evaluate:D(yt(n))}}function Jy(n){let e=Rn(n);if((e?.defaults??e)?.disableOfflineQueue===!0)return 0;let t=Xe(n).timeout;return(t===Xy?e?.commandOptions?.timeout:t)||void 0}function eg(n,e,t){let r=tg(n,t),o=je(n)?Ce(r,yt(n).connectionFor):Mo(n,t);return{name:ag(n)??e,evaluate:D(o),evaluateOnDisk:su(n,o,r),...Ee(_o(n,r)),...Aa(n,s=>Co(n,s)),...Ve(xe(n),$c(n,Na(o)))}}function Mo(n,e){return yt(n,{withView:(t,r)=>e.send(t,r),onBorrow:ru(n)})}function ru(n){let e=xe(n);return t=>e.watchReconnects(t)}function tg(n,e){if(!je(n))return r=>e.send(n,o=>o.sendCommand([...r]));let t=()=>n.isReady??xe(n).lastError===void 0;return r=>e.sendOnVersion4(t,o=>wn(n).sendCommand([...r],o))}function ng(n,e,t){let r=Mo(n,t),o=D(r),s=xe(n);return{name:e,evaluate:async(i,a,l)=>{let d=await o(i,a,l);return s.noteReady(),d},...Aa(n,async i=>Co(await Be(n,async a=>a),i)),...ou(n,r),info:async()=>Be(n,i=>na(_o(i)))}}function rg(n,e,t){let r=Mo(n,t),o=D(r);return vo(n)?{name:e,evaluate:o,...ou(n,r)}:{name:e,evaluate:o,weakness:"hidden-reconnects"}}function og(n,e,t){let r=Mo(n,t),o=je(n)?async s=>s:Na(r);return{name:e,isCluster:!0,evaluate:D(r),...Ve(xe(n),jc(n,o))}}function ou(n,e){return{evaluateOnDisk:sg(n,e),syncedRun:()=>Be(n,t=>ra(_o(t))),...Ve(xe(n),Qc(n,Na(e)))}}function sg(n,e){let t=ru(n),{borrow:r,isWrapped:o}=yt(n,{onBorrow:t});if(r!==void 0&&!o?.("EVALSHA"))return nu(r);let s=nu(a=>Be(M(n),l=>{t(M(l));let{connectionFor:d}=yt(l);return a(Ce(c=>l.sendCommand([...c]),d),l)})),i=!1;return async(a,l,d,c)=>{let u=i?l:await Ta(e,l);return i=u.every((m,f)=>m===l[f]),s(a,u,d,c)}}function nu(n){let e=new WeakMap;return(...t)=>new Promise((r,o)=>{n((s,i)=>{let a=e.get(i)??su(i,s);return e.set(i,a),a(...t).then(r,o)}).catch(o)})}function su(n,e,t){return $e({withConnection:yn({evaluate:D(e),send:_o(n,t)}),onLost:r=>{for(let o of["reconnecting","end"])F(n,o,r)},countHandoffs:Uc})}function _o(n,e=t=>n.sendCommand([...t])){return ho(M(n),e,t=>Co(n,t))}function Na(n){return rr(e=>Ut(n,e))}function ig(n){return y(n,"EVALSHA")&&!y(n,"on")&&!y(n,"withCommandOptions")}function ag({options:n}){if(n===void 0)return;let{socket:e,url:t}=n;if(e?.path!==void 0)return e.path;if(t!==void 0&&URL.canParse(t)){let{hostname:r,port:o}=new URL(t);return`${r||"localhost"}:${o||tu}`}return`${e?.host??"localhost"}:${e?.port??tu}`}var iu=/, command was: \[.*$/s;function Ao(n){return typeof n?.client?.request=="function"}function au(n,e){let{baseUrl:t=""}=Oo(n);return{name:URL.canParse(t)?new URL(t).host:e,evaluate:D(qa(n)),lastSeenRestartRecords:new Map}}function qa(n){let e=t=>Ce(r=>cg(t,lu(r)),()=>{});return{...e(Oo(n)),hidesResends:lg(Oo(n)),sendCall:t=>t.sendThrough(e(dg(Oo(n),t)))}}function lg({baseUrl:n,retry:e}){return n!==void 0&&typeof e?.backoff!="function"}function dg(n,e){let{retry:t}=n;if(typeof t?.backoff!="function")return n;let r=o=>(e.mayHaveRun=!0,t.backoff(o));return new Proxy(n,{get:(o,s)=>s==="retry"?{...t,backoff:r}:Reflect.get(o,s)})}function lu(n){let e=new TextDecoder("utf-8",{fatal:!0,ignoreBOM:!0});try{return n.map(t=>typeof t=="string"?t:e.decode(t))}catch(t){throw new TypeError("Upstash's REST protocol cannot carry binary arguments: encode them, for example as base64",{cause:t})}}async function cg(n,e){let{result:t,error:r}=await n.request({body:e}).catch(o=>{if(!iu.test(o.message))throw o;return{result:void 0,error:o.message.replace(iu,"")}});if(r!==void 0)throw new Error(r);return t}function Oo(n){return n.client}function Fa(n,e){let t=new Va(n,e),{inUse:r}=t;return{...ug(t.instance,()=>t.current()),evaluate:(o,s,i,a)=>t.watchReply(t.current().evaluate(o,s,i,a)),...t.instance.evaluateOnDisk&&{evaluateOnDisk:async(...o)=>t.watchReply(t.current().evaluateOnDisk?.(...o))},connectionError:()=>t.instance.connectionError?.()&&t.current().connectionError?.(),isReconnecting:()=>t.instance.isReconnecting?.()===!0&&t.current().isReconnecting?.()===!0,onReconnect:o=>t.onReconnect(o),onClosed:o=>t.onClosed(o),lastDisconnectAtMs:o=>t.lastDisconnectAtMs(o),close:async()=>{await Promise.all([...r].map(o=>o.close?.()))},withdrawRequests:async(o,s)=>{await Promise.all([...r].map(i=>i.withdrawRequests?.(o,s)))}}}var Va=class{instance;inUse=new Set;#e;#t;#n=new WeakMap;#r=new mt;#o=[];#s=[];#i;#a="answered";#l;#d;#c=()=>{for(let e of this.#o)e()};#u=()=>{if(this.#a!=="unreported")for(let e of this.#s)e()};constructor(e,t){this.#e=e,this.#t=t,this.#i=e(),this.instance=this.#m(this.#i),this.inUse.add(this.instance)}current(){let e=this.#e();if(e===this.#i)return this.instance;let t=this.#n.get(e);return this.instance=t??this.#m(e),this.#i=e,(t===void 0||this.#r.tryStart((this.#l??new G).monotonicMs()))&&this.#f(),this.inUse.add(this.instance),this.instance}watchReply(e){return this.#a==="answered"?e:Promise.resolve(e).then(t=>{let r=this.#a==="unreported";return this.#a="answered",r&&this.#c(),t})}onReconnect(e){this.#o.push(e)}onClosed(e){this.#s.push(e)}lastDisconnectAtMs(e){this.#l=e;let t=this.instance.lastDisconnectAtMs?.(e)??this.#d;return t===void 0?void 0:Math.max(t,this.#d??t)}#m(e){let t=this.#t();return this.#n.set(e,t),t.onReconnect?.(this.#c),t.onClosed?.(this.#u),t}#f(){let e=[...this.inUse],t=this.#a==="answered";this.inUse.clear(),this.#a=t?"reported":"unreported",this.#d=this.#l?.monotonicMs(),Ge(()=>{for(let r of e)r.dropSubscriptions?.(),r.close?.();t&&this.#c()})}};function ug(n,e){let t={};for(let[r,o]of Object.entries(n))typeof o=="function"&&(t[r]=(...s)=>Reflect.get(e(),r)?.(...s));return{...n,...t}}function Lo(n,e){if(typeof n=="function")return{name:e,evaluate:n};if(y(n,"evaluate"))return n;if(Jn(n))return sr(n,sc(n,e));if(y(n,"ioredis")){let t=n.connect?.();return t?Lo(t,e):ic(n,e)}if(Ao(n))return au(n,e);if(pn(n))return sr(n,Zd(n,e));if(io(n))return sr(n,lc(n,e));if(y(n,"evalSha")&&y(n,"eval"))return pg(n,e);if(y(n,"evalsha")&&y(n,"eval"))return(hg(n)?bo:yg)(n,e);throw new TypeError(`${e} is not a supported Redis client: pass an ioredis, node-redis, Bun, GLIDE or Upstash client, an Engine, or a function that runs a script`)}function Po(n){let e=n.map((t,r)=>{let o=Lo(t,`instance-${r+1}`);return mg(t)?{name:o.name,evaluate:fg()}:o});return e.map((t,r)=>{let s=e.every(i=>i===t||i.name!==t.name)?void 0:Vc(n[r]);return s===void 0?t:{...t,name:s}})}var du="ioredis-mock can't run the Lua scripts of the locks. Replace it with tidelock/ioredis, for example with jest.mock('ioredis', () => require('tidelock/ioredis'))";function mg(n){return"shaScripts"in n&&"customCommands"in n}function fg(){let n=!1;return()=>{throw n||me("TIDELOCK_MOCK",du),n=!0,new Error(du)}}function hg(n){return"core"in n&&!y(n,"on")}function pg(n,e){return y(n,"on")?Fa(()=>M(n),()=>sr(M(n),Ia(n,e),xe(n))):{...Ia(n,e),weakness:"hidden-reconnects"}}function yg(n,e){if(!y(n,"on"))return{...bo(n,e),weakness:"hidden-reconnects"};let t=ft(n).isForwarded("EVALSHA")?ae(n):n;return Fa(()=>De(n),()=>sr(t,bo(n,e),Wt(n)))}var cu=new WeakMap;function sr(n,e,t=se(n)){let r=cu.get(n)??new Map;return cu.set(n,r),e.close!==void 0&&t.endListeners.add(e.close),{...e,lastSeenRestartRecords:r,lastDisconnectAtMs:t.lastDisconnectAtMs,connectionError:e.connectionError??(()=>t.lastError),onReconnect:o=>t.reconnectListeners.add(o),onClosed:o=>t.endListeners.add(o)}}function uu(n,e){W("TIDELOCK_EVICTION",`Redis at ${n} has maxmemory-policy ${e}. When its memory is full, it can evict a lock that is held, and two clients will hold that lock. Set maxmemory-policy to noeviction, or keep locks on another server if this one is a cache.`)}function mu(n,e){W("TIDELOCK_UNKNOWN_SERVER",`Scripts on Redis at ${n} can't identify the server, so tidelock can only notice a restart ${e?"when a client connects or reconnects":"by a lost connection"}. After data loss, two clients may hold the same lock. If an ACL forbids INFO and OBJECT, allow one of them. Some servers, such as Kvrocks, have no run ID at all. If yours never loses a write, set restart: 'disk'.`)}function fu({name:n,weakness:e},t){e==="several-databases"?W("TIDELOCK_CLIENT",`The Redis client for ${n} is a multi-database client (createMultiDbClient), or a version of node-redis that tidelock doesn't know. Processes that use different databases can hold the same lock. Give the locks a plain client for one server, or one for each of three servers. If yours is a plain client, update tidelock.`):e==="hidden-reconnects"&&t.mode==="record"&&!t.quarantinesNewServers&&W("TIDELOCK_CLIENT",`tidelock can't see when the Redis client for ${n} reconnects, so after a restart without data, two clients may hold the same lock. Pass the client itself or a Proxy of it, or set quarantineNewServers. If you do pass the client itself, update tidelock.`)}function Da(n,e,t){W("TIDELOCK_OTHER_SETUP",`Another client with the prefix "${n}" is using ${e}. After a server loses data, two clients may hold the same lock. Give all of them ${t}, or give each application its own prefix. If you are rolling this change out, the warning stops once all processes have it.`)}function hu(n){W("TIDELOCK_DATABASE",`Your Redis client uses database ${n}, so tidelock/node-redlock stores its locks there, as redlock does. @sesamecare-oss/redlock stores them in database 0, and would not see them. If you are replacing that package, add db: 0 to the settings. Otherwise add db: ${n} to silence this warning.`)}function Ba(n){W("TIDELOCK_CLOCK",`This Redlock runs on a manual clock, but Redis at ${n} doesn't. Its keys won't expire when you advance the clock, so your test can miss bugs. Use new Engine({ clock }), or tidelock/register with manualClock({ fakeTimers: true }).`)}var gg=Symbol.for("tidelock.world");function Io(n){let e=n.map(a=>Object(a)[gg]);if(e[0]!==void 0)return e[0];let t=new Set,r=!1;for(let a of n){let l=bg(a);l===void 0?r=!0:t.add(l)}if(t.size===0)return;let[o,...s]=new Set([...t].map(a=>a.trueTime));if(o!==void 0&&s.length===0&&!r)return o;let i=new G;return new Wa([...t],i,r)}function pu(n){if(n===void 0||n?.world!==void 0)return n?.world;throw new TypeError(`clock must be the result of manualClock() from 'tidelock', got ${At(n)}`)}function yu(n,{world:e},t){let r=t>1;return{...n,evaluate(...o){let s=e.countActivity?.(),i=()=>{s!==void 0&&e.countActivity?.()===s&&Ba(n.name)},a=n.evaluate(...o),l=a;return l?.then===void 0?i():l.then(()=>{i(),r&&kg(n,e).catch(()=>{}),r=!1},()=>{}),a}}}async function kg(n,e){if(e.listRunIds===void 0||n.info===void 0)return;let t=e.listRunIds(),r=/^run_id:(\w+)/m.exec(await n.info())?.[1];r!==void 0&&![...t,...e.listRunIds()].includes(r)&&Ba(n.name)}var Wa=class{isManual;#e;#t;#n;#r;constructor(e,t,r){this.isManual=!r,this.#t=t,this.#n=r,this.#r=t.monotonicMs(),this.#e=e.map(o=>({world:o,wallMs:o.nowMs(),monotonicMs:o.monotonicMs()}))}nowMs(){let e=this.#e[0]?.wallMs??0,t=Math.max(...this.#e.map(({world:r,wallMs:o})=>r.nowMs()-o));return Math.floor(e+t+this.#o())}nowMicros(){return this.nowMs()*1e3}monotonicMs(){let e=this.#e.map(({world:t,monotonicMs:r})=>t.monotonicMs()-r);return Math.max(...e)+this.#o()}#o(){return this.#n?this.#t.monotonicMs()-this.#r:0}random(){return this.#t.random()}randomName(e){return this.#t.randomName(e)}setTimer(e,t,r){let o=[],s=()=>{for(let a of o)a.cancel()},i=()=>{s(),e()};for(let{world:a}of this.#e)o.push(a.setTimer(i,t,r));return this.#n&&o.push(this.#t.setTimer(i,t,r)),{cancel:s}}defer(e){this.#t.defer(e)}};function bg(n){let{core:e}=Object(oo(n)),t=e?.world;return t!==void 0&&"advance"in t?t:void 0}import{createHash as Ig}from"node:crypto";var gu=`-- Shows a fencing token to protected resources before the first read: earlier holders are rejected from now on.
+-- KEYS[1..]      the mark of each resource that the lock covers: the largest token it has been shown
+-- ARGV[1]        the token
+-- ARGV[2]        how long an unused mark is kept, ms; 0 keeps it for ever
+-- ARGV[3]        optional: a tag that identifies the call, which becomes the last element of the reply
+-- Returns        entered, or stale n highest: the n-th resource has been shown a larger token, highest
+-- By hand        redis-cli --eval enter.lua fence:{orders} , 42 0
+-- Atomic because either all marks change or none: two holders that each entered half of them would both be rejected.
+local token, idle_ms = tonumber(ARGV[1]), tonumber(ARGV[2])
+for i = 1, #KEYS do
+  local mark = tonumber(redis.call('GET', KEYS[i]))
+  if mark and mark > token then
+    return { 'stale', i, string.format('%.0f', mark), ARGV[3] }
+  end
+end
+for i = 1, #KEYS do
+  if idle_ms > 0 then
+    redis.call('SET', KEYS[i], ARGV[1], 'PX', idle_ms)
+  else
+    redis.call('SET', KEYS[i], ARGV[1])
+  end
+end
+return { 'entered', ARGV[3] }
+`;var ku=`-- Restarts the idle time of the marks that a holder has just used.
+-- KEYS[1..]      the mark of each resource that the lock covers
+-- ARGV[1]        the token
+-- ARGV[2]        how long an unused mark is kept, ms
+-- Returns        the number of marks that still contain the token
+-- By hand        redis-cli --eval touch.lua fence:{orders} , 42 60000
+-- Atomic because a later holder may enter with another idle time between the check and PEXPIRE.
+local touched = 0
+for i = 1, #KEYS do
+  if redis.call('GET', KEYS[i]) == ARGV[1] then
+    touched = touched + redis.call('PEXPIRE', KEYS[i], ARGV[2])
+  end
+end
+return touched
+`;var vg="--[[tidelock fence]] ",Sg=" --[[end of fence]] ",Eg=" -- tidelock fence",bu="tidelock-tag:",Cg=/^(?:#![^\n]*\n?|\s*--!df flags=[^\r\n]*(?:\r\n|\n)|\n)?/,xg=n=>Cg.exec(n)?.[0].length??0;function No(n,e,t){let r=xg(n),o=t===void 0||/^#![^\n]*$/.test(n)?"":`
+${t}${Eg}`;return n.slice(0,r)+vg+e+Sg+n.slice(r)+o}function wu({keys:n,args:e},t,r,o){return{keys:[...t,...n],args:[String(t.length),String(r),...e,o]}}var Ru=new WeakMap,vu=new WeakSet;function qo(n){let e=Ru.get(n);return e===void 0&&(e=Tg(n),Ru.set(n,e)),e}function Tg(n){if(Ao(n))return qa(n);if(pn(n))return $d(n);if(io(n))return ao(n);if(xu(n))return yt(n);if(Tu(n))return tc(n);if(!y(n,"evalsha")&&!y(n,"fcall"))throw new TypeError("the first argument must be a client: ioredis, node-redis (4 or later), Bun, GLIDE, @upstash/redis or an Engine");return mo(n,"the first argument","scripts"),ye(n)}function Su(n,e,t){let r=qo(n).findDecodingOption?.(t);return r!==void 0&&Mg(n,r),Tu(n)?Cu(e):e}function Mg(n,e){let t=xu(n)?M(n):De(n);vu.has(t)||(vu.add(t),me("TIDELOCK_REPLY_TYPES",`Replies of typed scripts may not match their declared types, because the Redis client's ${e} option changes how numbers or strings are decoded. Pass a client without that option, or convert the replies yourself.`))}function Eu(n,e){return kn(e,Rn(n)?.keyPrefix)}function Cu(n){return typeof n=="bigint"?Number(n):Array.isArray(n)?n.map(Cu):n}function xu(n){return y(n,"evalSha")}function Tu(n){return y(n,"ioredis")}var Mu=`-- The script that redisFence sends: the check of guard.lua around your own script, with a reply that identifies its call.
+-- KEYS[1..n]     the mark of each resource that the lock covers; then the keys of your script
+-- ARGV[1]        n
+-- ARGV[2]        the token; then the arguments of your script; and last, a tag that identifies the call
+-- Returns        the tag, and an array with the result of your script; or its error; or the error STALETOKEN n highest tag
+-- By hand        redis-cli --eval wrapper.lua fence:{orders} , 1 42 my-tag
+-- Atomic because a later holder may not enter, read and write between the check and the write.
+local tidelock_fence_tag = table.remove(ARGV)
+do
+  local marks, token = tonumber(table.remove(ARGV, 1)), table.remove(ARGV, 1)
+  for i = 1, marks do
+    local mark = redis.call('GET', table.remove(KEYS, 1))
+    if mark ~= token then
+      return redis.error_reply('STALETOKEN ' .. i .. ' ' .. (mark or '0') .. ' ' .. tidelock_fence_tag)
+    end
+  end
+end
+local reply = (function()
+  -- Your script goes here.
+end)()
+if type(reply) == 'table' then
+  local err, verbatim = rawget(reply, 'err'), rawget(reply, 'verbatim_string')
+  if type(err) == 'string' then
+    -- Your script may check a second lock with guard.lua, and that refusal needs the tag too.
+    reply.err = err:gsub('STALETOKEN %d+ %d+%S*', '%0 ' .. tidelock_fence_tag, 1)
+    return reply
+  end
+  -- Kvrocks, which has no REDIS_VERSION, crashes on a verbatim string inside an array.
+  if type(verbatim) == 'table' and not rawget(redis, 'REDIS_VERSION') then
+    reply = verbatim.string
+  end
+end
+-- At this depth, Upstash's SDK decodes a value just as it decodes a whole reply.
+return { tidelock_fence_tag, { reply } }
+`;function _u(n){let[e="",t]=Mu.split("-- Your script goes here.").map(Og),r=n.includes("...")?e.replace("function()","function(...)"):e;return No(n,`${r} do end`,t)}function Og(n){return n.split(`
+`).map(e=>e.trim()).filter(e=>e!==""&&!e.startsWith("--")).join(" ")}var Ou=Symbol.for("tidelock.apply-script");function Au(n,e){if(typeof n=="string")return n;if(typeof n=="bigint"||typeof n=="number"&&!Number.isNaN(n))return String(n);if(Ag(n))return Buffer.from(n.buffer,n.byteOffset,n.byteLength);let t=typeof n=="boolean"?"; pass 1 or 0, because every string is truthy in Lua":"";throw new TypeError(`${e()} must be a string, a number or a Buffer, but is ${Lg(n)}${t}`)}function Ag(n){return ArrayBuffer.isView(n)&&n[Symbol.toStringTag]==="Uint8Array"}function Lg(n){return Array.isArray(n)?"an array":typeof n=="object"&&n!==null?"an object":String(n)}function Lu(n,e,t){if(typeof n!="function"||typeof n.source!="string")throw new TypeError(typeof n=="function"&&"library"in n?"a fence can't guard a function of a library, because FCALL runs only the stored code: use a script instead":"a fence needs Lua source or a typed script, as in fence.eval(lock, buy, key, count). For Buffer replies, pass the script itself to fence.evalBuffer");let r=Reflect.get(n,Ou);if(r!==void 0)return r(e,t);let o=(s,i,...a)=>t({keys:a.slice(0,i),args:a.slice(i)});return n({evalsha:o,eval:o},...e)}function Pu([n,e=[],t]){if(!Array.isArray(n)||!Array.isArray(e))throw new TypeError("keys and arguments must be arrays: fence.eval(lock, script, ['key'], ['argument'])");let r=(o,s)=>Array.from(o,(i,a)=>Pg(i)?String(i):Au(i,()=>`fence.eval: ${s} ${a+1}`));return{keys:r(n,"key"),args:r(e,"argument"),signal:t}}function Pg(n){return typeof n!="object"?typeof n=="boolean"||typeof n=="number":n===null||Array.isArray(n)||ArrayBuffer.isView(n)?!1:typeof n.toString=="function"&&String(n)!==Object.prototype.toString.call(n)}var Ng=he({prefix:!0,idleMs:!0}),qg=/STALETOKEN (\d+) (\d+)\S* ?([\w:-]*)/,Vg=/Error (?:while )?compiling/,Fg=8,Dg=256,Iu={source:"",keys:[],args:[],wantsBuffers:!1},Fo=class{#e;#t;#n;#r;#o=new G;#s=Vo("enter",gu);#i=Vo("touch",ku);#a=new Map;constructor(e,t={}){this.#e=pn(e)?void 0:Lo(e,"guarded"),this.#t=typeof e=="function"||this.#e===e||Jn(e)?void 0:e,Ae(t,Ng,{ownerName:"redisFence",aliases:{keyPrefix:"prefix",ttlMs:"idleMs"}});let{prefix:r="fence:",idleMs:o=0}=t;this.#n=Qn("prefix",r),this.#r=N("idleMs",o,0,Number.MAX_SAFE_INTEGER)}async enter(e,t){we(e),cn(e),t?.throwIfAborted();let r=this.#m(),o=[String(e.token),String(this.#r),r],s=this.#g(e);this.#p(s);let i=await this.#d(new Fe(this.#s,s,o),t);if(!Array.isArray(i)||C(i.at(-1))!==r)throw new X;let[a,l,d]=i;if(C(a)!=="entered")throw await this.#h(e,qu(e,q(l),q(d)))}async eval(e,t,...r){return this.#l(e,t,r,!1)}async evalBuffer(e,t,...r){return this.#l(e,t,r,!0)}#l(e,t,r,o){if(we(e),o&&this.#t===void 0)throw new TypeError(Ft);return typeof t=="string"||Buffer.isBuffer(t)?this.#c(e,{...Pu(r),source:String(t),wantsBuffers:o}):Lu(t,r,async s=>{let i=await this.#c(e,{...s,source:t.source,wantsBuffers:o});return this.#t===void 0?i:Su(this.#t,i,o)})}async#d(e,t){if(this.#t!==void 0)return e.run(qo(this.#t));let[r,o]=[e.keys.map(Nu),e.args.map(Nu)];return this.#e?.evaluate(e.script,r,o,t??new AbortController().signal)}async#c(e,t){let r=this.#u(e,t);this.#p(r.keys),t.signal?.throwIfAborted(),this.#t!==void 0&&qo(this.#t).hidesResends&&(await this.#f(e,this.#u(e,Iu),Iu),r.mayHaveRun=!0);let[o]=await Promise.all([this.#f(e,r,t),this.#y(e)]);return o}#u(e,t){let{keys:r,args:o}=wu(t,this.#g(e),e.token,this.#m()),s=new Fe(this.#S(t.source),r,o,t.wantsBuffers);return s.createRetryArgs=()=>[...o.slice(0,-1),this.#m()],s}#m(){return bu+(dt()?"0":this.#o.randomName(Fg))}async#f(e,t,r){let o=a=>C(a)===t.args.at(-1);try{let a=await this.#d(t,r.signal);if(Array.isArray(a)&&o(a[0]))return a[1]?.[0]??null}catch(a){let l=g(a)?a.message:"";Vg.test(l)&&await this.#k(r,t.keys);let[,d,c,u]=qg.exec(l)??[];if(d===void 0)throw a;let m=qu(e,Number(d),Number(c));if(o(u))throw t.mayHaveRun?new Jt(m):await this.#h(e,m)}let{resources:s,token:i}=e;throw new Jt({resource:s.join(", "),token:i,highest:void 0,isMismatched:!0})}async#h(e,t){let r=new ne(t);if(r.reason!=="stale"||!await zn(e))return r;let[o]=this.#g({resources:[t.resource]}),s=`delete the key ${o}. If another application uses that key, give each redisFence its own prefix`;return new ne({...t,reason:"foreign-token",detail:s})}async#k({source:e,signal:t},r){await this.#d(new Fe(Vo("guard",No(e,"do return end")),r,[]),t)}async#y(e){if(this.#r===0)return;let t=[String(e.token),String(this.#r)];await this.#d(new Fe(this.#i,this.#g(e),t)).catch(()=>{})}#p(e){if(this.#e?.isCluster!==!0)return;let t=e.map(o=>Eu(this.#t??{},o)),r=t.findIndex(o=>o!==t[0]);if(r>=0)throw new RangeError(`${e[r]} and ${e[0]} are in different hash slots: give them the same {hash tag}`)}#g({resources:e}){return e.map(t=>this.#n+(/\{[^}]+\}/.test(t)?`:${t}`:`{${t}}`))}#S(e){let t=this.#a.get(e);return t===void 0&&(this.#a.size>=Dg&&this.#a.clear(),t=Vo("guard",_u(e)),this.#a.set(e,t)),t}};function Nu(n){if(typeof n=="string")return n;let e=n.toString();return n.equals(Buffer.from(e))?e:n}function qu({resources:n,token:e},t,r){return{resource:n[t-1]??n.join(", "),token:e,highest:r>0?r:void 0}}function Vo(n,e){return{name:n,source:e,sha1:Ig("sha1").update(e).digest("hex")}}var ze=new un;var Do=class{#e=!1;#t;set=()=>{this.#e=!0,this.#t?.()};clear(){this.#e=!1}onWake(e){return this.#e?Ge(e):this.#t=e,()=>{this.#t=void 0}}};function T(n,e,t,r){return t?.isCancelled===!0||e<=0?Promise.resolve():new Promise(o=>{let s=!1,i=()=>{s||(s=!0,a?.cancel(),l?.(),d?.(),o())},a=Number.isFinite(e)?n.setTimer(i,e,{keepsAlive:!0}):void 0,l=t?.onCancel(i),d=r?.onWake(i)})}function Vu(n){return{setTimer:(e,t)=>n.setTimer(e,t)}}function ge(n){return{onWake:e=>(n.then(e,e),()=>{})}}var Ua=256,Bg=2**48,Wg=10,Bo=class{#e;constructor(e){this.#e=Bg+Ua*(Number.parseInt(e.slice(0,Wg),16)||0)}next(){return this.#e+=Ua}};function Ka(n,e){if(typeof n=="number")return n>=e&&n<e+Ua?n-e:void 0;let t=C(n)??"",r=t.indexOf(" ");return r<0?Ka(q(n),e):Number(t.slice(0,r))===e?t.slice(r+1):void 0}function Wo(n,{script:e,keys:t,args:r,tag:o,signal:s,onDiskWithinMs:i},a){let l=c=>{let u=Ka(c,o);u!==void 0&&(n.hasRunScript=!0),a(u??Ug(n,c))},d;try{d=i===void 0?n.evaluate(e,t,r,s):n.evaluateOnDisk?.(e,t,r,{timeoutMs:i,signal:s})}catch(c){return a(We(c)),!1}return typeof d=="object"&&d!==null&&"then"in d&&typeof d.then=="function"?(d.then(l,c=>a(We(c))),!0):(l(d),!1)}function Ug(n,e){if(g(e))return e;if(e===void 0)return on(e);let t=new X;if(n.hasRunScript===!0)return t;let r=typeof e=="number"?e:"\u2026";return new Error(`${on(r).message}. Otherwise, ${t.message}`)}function We(n){return g(n)?n:new Error(String(n))}var Uo=class{hasLostANode=!1;#e;#t=new Map;#n=0;constructor(e){this.#e=e}onReconnect(){this.hasLostANode||=this.#t.size>0}recordCheck(e,t,r){this.hasLostANode||(this.#n=Math.max(this.#n,r));let o=this.#t.get(e)??(t?this.#e.monotonicMs():void 0);this.#t.delete(e),this.#t.set(e,o);let[s=""]=this.#t.keys();this.#t.size>256&&this.#t.delete(s)}toScriptArgument(){let e=this.#e.monotonicMs(),t=[...this.#t].map(([r,o])=>`${r}=${o===void 0?-1:Math.floor(e-o)}`);return t.length===0?"":`${t.join(" ")} *=${this.#n}`}};var Du=15e3;function Bu(n,{protectedTtlMs:e,overlapMs:t,isAlone:r}){let{restart:o,quarantineNewServers:s,clockRateBound:i}=n,a=d=>Math.ceil(d+sn(d,i));return{mode:o==="nothing"&&s?"disk":o,graceMs:a(e),overlapMs:a(t),isOnlyInstance:r,quarantinesNewServers:s}}function Ho({mode:n}){return n==="disk"||n==="nothing"}function Wu({mode:n,graceMs:e,quarantinesNewServers:t,isOnlyInstance:r}){return n==="nothing"?"0":[e,n==="disk"&&"disk",t&&"new",!r&&"quorum"].filter(s=>s!==!1).join(":")}var Ko=["",""],Fu=3,Kg=500,Hg=4096,Gg=64,$g=3e4,Go=class{detection;#e;#t;#n=new Map;#r=new Map;#o=new Set;#s;#i=!1;#a=0;#l;#d;#c=0;#u=Number.NEGATIVE_INFINITY;#m=!1;#f=Number.NEGATIVE_INFINITY;#h=new Set;#k;constructor(e,t){this.#e=e,this.#t=t,this.#s=new Uo(t.world),this.detection=t.restartPolicy.mode==="run-id"?"id":"witness"}get isUsed(){return this.#d!==void 0}beforeCall(e,t){this.#l=t&&this.#l!==!1,this.#i&&++this.#a%Hg===0&&this.check(e,!0),!this.#o.has(e)&&(this.#o.add(e),this.#d??=this.#t.world.monotonicMs(),this.check(e))}isTrustedReply(e,t){if(t==="unchecked")return!1;let r=this.#n.get(e);return r?.isComplete===!0&&r.reconnectCount===this.#c}onReconnect(e=[...this.#o].slice(-this.#t.maxProbedRecords)){this.#c++,this.#s.onReconnect(),this.#u=this.#t.world.monotonicMs();for(let t of e)this.check(t)}check(e,t=!1){let r=this.#t.world.monotonicMs(),o=this.#r.get(e);if(o?.reconnectCount===this.#c&&r-o.startedAtMs<Kg)return o.done;let s=this.#y(e,t).catch(We).finally(()=>{this.#r.get(e)?.done===s&&this.#r.delete(e)});return this.#r.set(e,{done:s,startedAtMs:r,reconnectCount:this.#c}),s}async#y(e,t){let r=this.#c,o=a=>this.#p(e,a,r),s=this.#e.info!==void 0||this.#e.syncedRun!==void 0,i=await this.#w(e,t?await this.#b():s?void 0:Ko,o);for(let a=1;!g(i)&&i.needsServerInfo&&a<=Fu;a++)i=await this.#w(e,a<Fu?await this.#b():Ko,o);return g(i)?i:(this.#m=!0,i.hasStartedGrace&&this.#R(i.nodeTerm),this.#t.onChecked(e,i),this.#S(i.availableDetections))}#p(e,t,r){let{id:o,since:s,needsServerInfo:i,nodeTerm:a,graceLeftMs:l,clusterEpoch:d}=t;i&&this.#n.has(e)||(this.#n.set(e,{id:o,since:s,reconnectCount:r,isComplete:!i}),!i&&o!==""&&this.#e.lastSeenRestartRecords?.set(e,{id:o,since:s}),a!==""&&this.#t.allRecordKeys()!==void 0&&this.#s.recordCheck(a,l>0,d))}#g(){let{world:e,restartPolicy:t}=this.#t;return e.monotonicMs()-this.#u<t.graceMs}#S(e){let{restartPolicy:t}=this.#t;if(t.mode==="run-id")return e==="both"||e==="id"?void 0:new Error("restart: 'run-id' needs INFO, but this user may not call INFO in scripts");let r=Ho(t)?"token-id":"id";this.detection=e==="none"?"record":e==="id"?r:"witness"}async#b(){let[e,t]=await Promise.all([this.#e.info?.().catch(r=>{if(r instanceof X)throw r}),this.#e.syncedRun?.().catch(()=>{})]);return this.#i=t!==void 0,[e??"",t??""]}#w(e,t,r){let{script:o,layoutArgs:s,restartPolicy:i,signal:a,world:l}=this.#t,d=this.#n.get(e),c=d?.isComplete===!0?d:this.#e.lastSeenRestartRecords?.get(e)??d,u=[i.isOnlyInstance&&"is_alone",i.mode==="nothing"&&"skips_grace",i.mode==="disk"&&"trusts_disk",i.quarantinesNewServers&&"distrusts_new",!this.#m&&"is_first",r===void 0&&"is_sweep",this.#g()&&"has_reconnected",this.#s.hasLostANode&&"has_lost_a_node",t!==void 0&&"has_facts"],m=this.#e.lastDisconnectAtMs?.(l),f=this.#t.tags.next(),p=[...s,String(i.graceMs),String(i.overlapMs),u.filter(Boolean).join(" "),c?.id||(d!==void 0&&d.reconnectCount<this.#c?"?":""),...t??Ko,c?.since??"",this.#s.toScriptArgument(),String(Math.ceil(l.monotonicMs()-(this.#d??l.monotonicMs()))),m===void 0?"":String(Math.ceil(l.monotonicMs()-m)),this.#l===!0?"":this.#t.setup,String(f)],k={script:o,keys:[e,Vr(e,Ho(i))],args:p,tag:f,signal:a};return new Promise(R=>Wo(this.#e,k,U=>{let te=Qg(U);g(te)||r?.(te),R(te)}))}async#R(e){let t=this.#t.world.monotonicMs(),r=this.#t.allRecordKeys()?.[Symbol.iterator]();if(t-this.#f>=$g&&this.#h.clear(),r===void 0||this.#h.has(e))return;this.#h.add(e),this.#f=t,this.#k=r;let o=async()=>{for(let s=!0;;s=!1){let i=r.next();if(i.done===!0||(s||await new Promise(d=>this.#t.world.defer(d)),this.#t.signal.aborted||this.#k!==r))return;let a=i.value,l=this.#n.has(a);if(g(await(l?this.check(a):this.#w(a,Ko))))return}};await Promise.all(Array.from({length:Gg},o))}};function Qg(n){if(g(n))return n;let e=(C(n)??"").split(" ").map(f=>f==="-"?"":f),[t,r="",o="",s="",i,a=0,l="",d="",c=0,u,m=""]=e;return t!=="checked"&&t!=="needs-facts"?on(n):{needsServerInfo:t==="needs-facts",availableDetections:r,id:o,since:s,hasStartedGrace:i==="1",graceLeftMs:Number(a),nodeTerm:l,clusterEpoch:Number(c),evictionPolicy:d,otherSetup:m}}function Ha({database:n,naming:e}){return[String(n??""),e]}function Ga(n,e){let{restartPolicy:t,diskTimeoutMs:r}=n,o=Ha(n.layout),s=t.mode==="record"||t.mode==="run-id",i={firstKey:"record",args:[...o,[s&&"run-id",!t.isOnlyInstance&&"quorum"].filter(Boolean).join(" ")],isUnbatched:!0},a=c=>Vr(c,Ho(t)),l=c=>{let u=[...o,c,Wu(t),String(n.counterIdleMs)],m={firstKey:"record",witnessOf:a,args:u},f={...m,onDiskWithinMs:r},p={...f,needsCheck:!0};return{acquire:p,share:p,wait:p,adopt:p,extend:p,join:p,raise:f,touch:{firstKey:"any",args:o,isUnbatched:!0},release:{...m,args:[...u,String(n.tombstoneMs),e]},unlock:{firstKey:"record",args:[...o,e]},inspect:i,admit:i,peek:{...m,needsCheck:!0},want:{firstKey:"record",args:[...o,e]},scan:{firstKey:"record",args:o,isUnbatched:!0},queue:{firstKey:"record",args:[...o,e]},schedule:{args:[],onDiskWithinMs:r,isUnbatched:!0}}},d={};return c=>d[c]??=l(c)}function $a(n,e,t,r){let{firstKey:o,witnessOf:s}=e,i=s?[t,s(t)]:o?[t]:jg,a=Uu(e.args,n.args,1);return a[a.length-1]=Nr(r),{callPrefix:e,tag:r,keys:Uu(i,n.keys,0),args:a}}var jg=[];function Uu(n,e,t){let r=new Array(n.length+e.length+t);for(let o=0;o<n.length;o++)r[o]=n[o];for(let o=0;o<e.length;o++)r[n.length+o]=e[o];return r}import{createHash as tb}from"node:crypto";var Ku=`
+
+
+
+
+
+
+
+
+
+
+
+
+
+`;var P=`
+
+
+
+
+
+
+
+`;var b=`
+
+
+
+
+
+`;var w=`
+
+local tag = table.remove(ARGV)
+
+local function tagged(text)
+return tag .. ' ' .. text
+end`;var v=`local is_plain = ARGV[2] == 'plain'
+if ARGV[1] ~= '' then
+redis.pcall('SELECT', ARGV[1])
+end`;var $=`local record, sign, idle_ms = KEYS[1], ARGV[3], ARGV[5]
+local kept = redis.call('HMGET', record, 'high', 'until', 'floor', 'since', 'grace', 'begun', 'checked:' .. ARGV[4])
+local high, until_ms, floor = tonumber(kept[1]), tonumber(kept[2]), tonumber(kept[3]) or 0
+local high_before, has_joined, is_checked = high, high ~= nil, false
+if ARGV[4] == '0' then
+
+is_checked, until_ms = has_joined and floor > 0, nil
+else
+
+is_checked = kept[4] and kept[5] and kept[7] == kept[4] .. ' ' .. kept[5]
+
+if high and not kept[6] and not until_ms and string.sub(ARGV[4], -7) == ':quorum' then
+has_joined, is_checked = false, is_checked and redis.call('HGET', record, 'mark')
+end
+end
+if sign == 'witness' then
+is_checked = is_checked and redis.pcall('OBJECT', 'ENCODING', KEYS[2]) == 'raw'
+elseif sign ~= 'record' then
+`;var A=`local sections = {}
+
+
+local function info(section)
+sections[section] = sections[section] or redis.pcall('INFO', section)
+return type(sections[section]) == 'string' and sections[section] or ''
+end
+
+local function info_field(text, name)
+return string.match(text, '\\n' .. name .. ':([^%s]+)')
+end
+
+
+
+local function server_id()
+return info_field(info('server'), 'run_id') or info_field(info('replication'), 'master_replid')
+end`;var Q=`local encoding = redis.pcall('OBJECT', 'ENCODING', KEYS[2])
+is_checked = is_checked
+and server_id() == redis.call('HGET', record, sign)
+and (type(encoding) ~= 'string' or encoding == 'raw')
+end`;var Hu=`if not is_checked then
+return tagged('unchecked')
+end
+
+
+
+
+local answers, requests, granted, proposed, shown_high = {}, (#ARGV - 5) / 4, 0, 0, nil
+local is_usual = has_joined and not until_ms and #KEYS == 2 + 3 * requests
+
+local has_no_keys = is_usual and redis.call('EXISTS', unpack(KEYS, 3)) == 0
+for i = 1, is_usual and requests or 0 do
+local lock, counter, tombstone, arg = KEYS[3 * i], KEYS[3 * i + 1], KEYS[3 * i + 2], 4 * i + 3
+
+local found = has_no_keys and 0 or redis.call('EXISTS', counter, lock, lock, tombstone, tombstone)
+local last = found == 0 and high or found == 1 and tonumber(redis.call('MGET', counter)[1])
+if last then
+local shown = ARGV[arg + 2]
+local token = tonumber(shown)
+if token <= last or token <= floor then
+token = math.max(last, floor) + 1
+shown = string.format('%.0f', token)
+end
+if redis.call('SET', lock, ARGV[arg] .. '|' .. shown, 'NX', 'PX', ARGV[arg + 1]) then
+answers[i], granted = shown, granted + 1
+proposed = shown == ARGV[arg + 2] and proposed + 1 or proposed
+if found == 1 then
+redis.call('SET', counter, shown, 'PX', idle_ms)
+end
+if token > high then
+high, shown_high = token, shown
+end
+end
+end
+end
+if granted == requests then
+if shown_high then
+redis.call('HSET', record, 'high', shown_high)
+end
+return proposed == requests and tag + requests or tagged(table.concat(answers, '\\n'))
+end
+
+`;var h="";var S=`
+local function now_ms()
+local time = redis.call('TIME')
+return time[1] * 1000 + math.floor(time[2] / 1000)
+end`;var ke=`
+
+local function refusal()
+if not has_joined then
+return 'amnesiac'
+elseif not until_ms then
+return nil
+end
+local left_ms = until_ms - now_ms()
+if left_ms > 0 then
+local why = redis.call('HGET', record, 'why') or high == 0 and 'emptied' or 'restarted'
+return string.format('quarantined %.0f %s', left_ms, why)
+end
+return string.format('unrecovered %.0f', until_ms)
+end`;var I=`
+`;var z=`
+
+
+
+
+local function counter_value(stored)
+return math.max(tonumber(stored) or high, floor)
+end
+
+local function raise_high(token)
+high = math.max(high, token)
+end
+
+
+local function raise_counter(counter, token)
+if tonumber(token) > counter_value(redis.call('MGET', counter)[1]) then
+redis.call('SET', counter, token, 'XX', 'PX', idle_ms)
+end
+end
+
+local function save_high()
+if high ~= high_before then
+redis.call('HSET', record, 'high', string.format('%.0f', high))
+end
+end`;var _=`
+
+`;var B=`
+
+local function token_of(holder, value)
+if holder and string.sub(holder, 1, #value + 1) == value .. '|' then
+return tonumber(string.sub(holder, #value + 2))
+end
+end
+
+
+local function named(stored)
+local value = string.match(stored or '', '^(%S+@%S*)|%d+$')
+return value and ' =' .. value or ''
+end
+
+
+local function is_shared(lock)
+return not is_plain and redis.call('TYPE', lock).ok == 'zset'
+end`;var gt=`
+
+local function broken(key)
+local found = redis.pcall('GET', key)
+return type(found) == 'table' and 'broken ' .. found.err
+end
+
+
+local function readers_left_ms(lock)
+local last = redis.call('ZREVRANGE', lock, 0, 1, 'WITHSCORES')
+local i = last[1] == '!' and 3 or 1
+return last[i] and last[i + 1] - now_ms() or 0, last[i]
+end
+
+
+
+
+local function objection(first, last, value, token, replaced)
+local held_ms, readers_ms, own, writer, reader = nil, 0, {}, nil, nil
+for i = first, last, 3 do
+local found = redis.call('MGET', KEYS[i], KEYS[i + 1], KEYS[i + 2])
+local holder = found[1]
+if found[3] then
+return 'released'
+elseif not tonumber(found[2]) then
+local refused = broken(KEYS[i + 1])
+if refused then
+return refused
+end
+end
+token = math.max(token, counter_value(found[2]))
+own[i] = token_of(holder, value)
+if holder and not own[i] and not (replaced and token_of(holder, replaced)) then
+local left_ms = redis.call('PTTL', KEYS[i])
+held_ms = (left_ms < 0 or held_ms == -1) and -1 or math.max(held_ms or 0, left_ms)
+writer = writer or holder
+elseif not holder and redis.call('EXISTS', KEYS[i]) == 1 then
+if not is_shared(KEYS[i]) then
+return broken(KEYS[i])
+end
+local left_ms, last_reader = readers_left_ms(KEYS[i])
+if left_ms > readers_ms then
+readers_ms, reader = left_ms, last_reader
+end
+end
+end
+if held_ms then
+return string.format('held %.0f %.0f', held_ms, token) .. named(writer)
+elseif readers_ms > 0 then
+return string.format('held %.0f %.0f readers', readers_ms, token) .. named(reader .. '|0')
+end
+return nil, token, own
+end
+
+
+local function store(lock, stored, ttl_ms, own_token)
+local left_ms = (own_token or 0) > 0 and redis.call('PTTL', lock) or 0
+if left_ms < tonumber(ttl_ms) then
+redis.call('SET', lock, stored, 'PX', ttl_ms)
+else
+redis.call('SET', lock, stored, 'KEEPTTL')
+end
+end
+
+
+
+local function grant(first, last, value, ttl_ms, least, replaced)
+local refused, token, own = objection(first, last, value, least - 1, replaced)
+if refused then
+return refused
+end
+
+local is_repeated = (own[first] or 0) > floor
+for i = first + 3, last, 3 do
+is_repeated = is_repeated and own[i] == own[first]
+end
+if is_repeated then
+return string.format('%.0f', own[first])
+end
+local shown = string.format('%.0f', token + 1)
+for i = first, last, 3 do
+store(KEYS[i], value .. '|' .. shown, ttl_ms, own[i])
+if replaced or redis.call('EXISTS', KEYS[i + 1]) == 1 then
+redis.call('SET', KEYS[i + 1], shown, 'PX', idle_ms)
+end
+end
+raise_high(token + 1)
+return shown
+end`;var Gu=`
+local refused, key = refusal(), 3
+for i = 1, requests do
+local arg = 4 * i + 2
+local last = key + 3 * ARGV[arg] - 1
+answers[i] = answers[i] or refused or grant(key, last, ARGV[arg + 1], ARGV[arg + 2], tonumber(ARGV[arg + 3]))
+key = last + 1
+end
+save_high()
+return tagged(table.concat(answers, '\\n'))
+`;var $u=[Ku,P,b,w,v,$,A,Q,Hu,h,S,ke,h,I,z,h,_,B,gt,Gu].join(`
+`);var vn=`
+
+
+
+
+
+
+
+
+
+`;var Qu=`
+local step, reach, given = ARGV[4], tonumber(ARGV[5]), ARGV[6]
+local server = string.find(ARGV[3], 'run-id', 1, true) and info('server') or ''
+local is_quorum = string.find(ARGV[3], 'quorum')
+local run_now = info_field(server, 'run_id') or ''
+
+local function write(...)
+redis.call('HDEL', KEYS[1], 'mark', 'until')
+
+
+if string.find(server, 'redis_version:[0-6]%.') or string.find(server, 'dragonfly') then
+redis.call('HSET', KEYS[1], 'until', 'each')
+end
+redis.call('HSET', KEYS[1], ...)
+return 'admitted'
+end
+
+local kept = redis.call('HMGET', KEYS[1], 'high', 'until', 'mark', 'begun', 'since', 'grace', 'ended')
+local high, until_ms, mark = tonumber(kept[1]), tonumber(kept[2]), kept[3]
+local is_marked = mark
+and string.find(' ' .. given .. ' ', ' ' .. mark .. ' ', 1, true)
+and string.sub(mark, 1, #run_now + 1) == run_now .. '|'
+local is_outside = not high or (is_quorum and mark and not kept[4] and not until_ms)
+if step == 'bootstrap' and is_outside and is_marked then
+local first = math.max(high or 0, reach > 0 and reach or now_ms())
+return tagged(write('high', string.format('%.0f', first), 'run', run_now, 'begun', given))
+elseif step == 'quarantine' and is_outside then
+
+local ends_ms = math.max(now_ms(), tonumber(kept[5]) or 0) + given
+return tagged(write('high', kept[1] or 0, 'run', run_now, 'until', string.format('%.0f', ends_ms)))
+elseif step == 'recover' and until_ms and until_ms == tonumber(given) and now_ms() >= until_ms then
+local shown = string.format('%.0f', math.max(high or 0, reach, now_ms()))
+if is_quorum and not kept[4] then
+local ends_ms = (tonumber(kept[5]) or 0) + (tonumber(kept[6]) or 0)
+if ends_ms > now_ms() and not (kept[7] and kept[7] == kept[5]) then
+redis.call('HSET', KEYS[1], 'until', string.format('%.0f', ends_ms))
+return tagged('unchanged')
+end
+redis.call('HSET', KEYS[1], 'begun', 'later')
+end
+return tagged(write('high', shown, 'floor', shown))
+end
+return tagged('unchanged')
+`;var ju=[vn,b,w,v,h,S,h,A,Qu].join(`
+`);var Ue=`if not is_checked then
+return tagged('unchecked')
+end
+`;var Yu=`
+
+
+local function undo(key, spent, value, sender, tombstone_ms)
+local found = redis.call('MGET', KEYS[key], KEYS[key + 1], spent)
+local token, left_ms = token_of(found[3], value), redis.call('PTTL', spent)
+local is_adopted = token_of(found[1], value)
+local is_unused = token and token == tonumber(found[2]) and redis.call('EXISTS', KEYS[key]) == 0
+if token and left_ms > 0 and (is_adopted or is_unused) then
+redis.call('SET', KEYS[key], sender, 'PX', left_ms)
+redis.call('DEL', spent)
+elseif is_adopted then
+redis.call('DEL', KEYS[key])
+end
+
+if tombstone_ms ~= '0' then
+redis.call('SET', KEYS[key + 2], '', 'PX', tombstone_ms)
+end
+end
+
+local function adopt(first, count, value, ttl_ms, old_value, old_token, tombstone_ms)
+local last = first + 3 * count - 1
+if ttl_ms == '0' then
+for i = 1, count do
+undo(first + 3 * (i - 1), KEYS[last + i], value, old_value .. '|' .. old_token, tombstone_ms)
+end
+return 'released 0'
+end
+local refused, ticket_ms = refusal(), {}
+if refused then
+return refused
+end
+for i = 1, count do
+local lock = KEYS[first + 3 * (i - 1)]
+local holder = redis.call('MGET', lock)[1]
+if token_of(holder, old_value) then
+ticket_ms[i] = math.max(1, redis.call('PTTL', lock))
+elseif not token_of(holder, value) then
+return 'lost'
+end
+end
+local answer = grant(first, last, value, ttl_ms, old_token + 1, old_value)
+for i, ms in pairs(tonumber(answer) and ticket_ms or {}) do
+redis.call('SET', KEYS[last + i], value .. '|' .. answer, 'PX', ms)
+end
+return answer
+end
+
+local answers, key = {}, 3
+for arg = 6, #ARGV, 6 do
+answers[#answers + 1] = adopt(key, tonumber(ARGV[arg]), unpack(ARGV, arg + 1, arg + 5))
+key = key + 4 * ARGV[arg]
+end
+save_high()
+return tagged(table.concat(answers, '\\n'))
+`;var Xu=[P,P,b,w,v,$,A,Q,Ue,h,S,ke,h,I,z,h,_,B,gt,Yu].join(`
+`);var zu=`
+
+local function read_client()
+local client = {
+grace_ms = tonumber(ARGV[3]),
+
+overlap_ms = tonumber(ARGV[4]),
+
+
+last_id = ARGV[6],
+last_since_ms = tonumber(ARGV[9]),
+
+info = ARGV[7],
+
+synced_id = ARGV[8],
+
+
+nodes = ' ' .. ARGV[10],
+
+age_ms = tonumber(ARGV[11]),
+
+disconnected_ms = tonumber(ARGV[12]),
+
+setup = ARGV[13],
+}
+
+
+
+
+
+
+
+
+
+for flag in string.gmatch(ARGV[5], '%S+') do
+client[flag] = true
+end
+
+client.policy_field = 'checked:' .. ARGV[3] .. (client.trusts_disk and ':disk' or '')
+.. (client.distrusts_new and ':new' or '') .. (client.is_alone and '' or ':quorum')
+return client
+end`;var Zu=`
+
+local MAX_START_MS = 900000
+
+
+local function fact(server, section, name)
+return info_field(server.own_id and info(section) or server.client_info, name)
+end
+
+
+
+local function was_promoted(server)
+local offset = server.second_offset
+return (tonumber(fact(server, 'stats', 'total_net_repl_input_bytes')) or 0) > 0
+or not offset
+or (offset ~= '-1' and offset ~= fact(server, 'replication', 'repl_backlog_first_byte_offset'))
+end
+
+local function read_server(client)
+local server = { now = now_ms(), own_id = server_id(), client_info = client.info }
+server.id = server.own_id or fact(server, 'server', 'run_id') or ''
+server.is_synced = client.synced_id == server.own_id
+
+
+local uptime_s = server.own_id and tonumber(fact(server, 'server', 'uptime_in_seconds')) or 0
+server.started_ms = server.now - 1000 * math.max(0, uptime_s - 1)
+
+
+
+server.second_id = string.match(fact(server, 'replication', 'master_replid2') or '', '^0*(.*)')
+server.second_offset = fact(server, 'replication', 'second_repl_offset')
+server.term = server.id .. '/' .. server.second_id
+server.was_promoted = was_promoted(server)
+
+local encoding = redis.pcall('OBJECT', 'ENCODING', KEYS[2])
+server.has_witness = encoding == 'raw'
+server.has_stale_witness = type(encoding) == 'string' and not server.has_witness
+server.needs_witness = type(encoding) ~= 'table' and not server.has_witness
+return server
+end
+
+
+local function read_cluster(server)
+local node = redis.pcall('CLUSTER', 'MYID')
+server.node = type(node) == 'string' and node or ''
+local cluster = server.node ~= '' and redis.pcall('CLUSTER', 'INFO')
+server.cluster = type(cluster) == 'string' and cluster or ''
+end
+
+
+local function load_ms_of(server)
+local keys = tonumber(fact(server, 'persistence', 'rdb_last_load_keys_loaded'))
+local bytes = (tonumber(fact(server, 'memory', 'used_memory')) or 0)
++ (tonumber(fact(server, 'persistence', 'aof_current_size')) or 0)
+return keys and math.min(1000 * keys + math.floor(bytes / 1000), MAX_START_MS) or MAX_START_MS
+end
+
+
+local function eviction_policy_of(server)
+local policy = fact(server, 'memory', 'maxmemory') ~= '0' and fact(server, 'memory', 'maxmemory_policy')
+return policy ~= 'noeviction' and policy
+end
+
+
+local function signs_of(server)
+return server.has_witness and (server.own_id and 'both' or 'witness') or server.own_id and 'id' or 'none'
+end`;var Ju=`
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+local function read_record(client)
+local fields = {
+'high', 'floor', 'since', 'created', 'until', 'why', 'grace', client.policy_field, 'begun', 'mark',
+'id', 'term', 'node', 'token-id', 'token-term', 'run', 'synced', 'ready', 'replaces', 'setup', 'ended',
+}
+local record = { changes = {} }
+for i, value in ipairs(redis.call('HMGET', KEYS[1], unpack(fields))) do
+record[fields[i]] = value or ''
+end
+record.high_token = tonumber(record.high)
+record.since_ms = tonumber(record.since)
+record.until_ms = tonumber(record['until']) or 0
+record.grace_ms = math.max(client.grace_ms, tonumber(record.grace) or 0)
+
+record.checked_ms = tonumber(string.match(record[client.policy_field], '^%S*'))
+record.previous_id = record.id ~= '' and record.id or record.run
+record.is_missing = not record.high_token and not record.since_ms
+
+record.is_unused = not record.since_ms and record.run == '' and record.begun == ''
+return record
+end
+
+local function whole(number)
+return string.format('%.0f', number)
+end
+
+
+local function set(record, field, value)
+value = type(value) == 'number' and whole(value) or value
+if value ~= record[field] then
+table.insert(record.changes, field)
+table.insert(record.changes, value)
+end
+end
+
+local function save(record)
+if record.changes[1] then
+redis.call('HSET', KEYS[1], unpack(record.changes))
+end
+end
+
+local function mark_as_outside(record)
+set(record, 'mark', record.mark == '' and '-' or record.mark)
+end
+
+
+local function since_noticed(server, record, client, ago_ms)
+return record.since_ms or server.now - (ago_ms or 0) + (server.was_promoted and client.overlap_ms or 0)
+end`;var em=`
+
+
+local function token_at(ms)
+return ms + 99 * math.max(0, ms - 1700000000000)
+end`;var tm=`
+
+
+local function date_for_older_versions(server, record, client)
+if record.is_unused then
+set(record, 'since', since_noticed(server, record, client))
+mark_as_outside(record)
+end
+end
+
+
+
+local function forget_unproven_date(server, record, client)
+local has_any_witness = server.has_witness or server.has_stale_witness
+local was_never_checked = record.term == '' and not has_any_witness and record.why == ''
+if record.since_ms == 0 or (was_never_checked and not client.trusts_disk) then
+record.since_ms = nil
+end
+end
+
+
+
+
+local function has_late_loss(server, record)
+return record.created ~= record.since .. ' ' .. server.id
+and (tonumber(record.floor) or 0) > token_at(record.since_ms + (tonumber(record.grace) or 0))
+end
+
+
+local function is_outside(record, client)
+return not client.is_alone and record.begun == '' and record.until_ms == 0
+end
+
+
+local function is_unproven(record, client)
+return is_outside(record, client) and record.high_token and not record.is_unused and record.mark == ''
+end`;var nm=`
+
+
+local function needs_facts(server, record, client)
+if client.has_facts then
+return server.own_id and client.synced_id ~= '' and not server.is_synced
+end
+local may_be_synced = record.synced ~= ''
+or (server.needs_witness and fact(server, 'persistence', 'aof_enabled') == '1')
+return not server.own_id or (may_be_synced and not client.trusts_disk)
+end
+
+
+local function has_seen_other(server, record, client)
+return client.last_id ~= '' and client.last_id ~= server.id and client.last_since_ms ~= record.since_ms
+end
+
+
+
+local function was_loaded(server, record, client)
+if server.has_stale_witness then
+return true
+elseif server.id == '' then
+return not server.has_witness and client.last_id == '?'
+end
+local has_other_id = record.previous_id ~= '' and server.id ~= record.previous_id and server.id ~= record.run
+return has_other_id and (server.own_id ~= nil or not server.has_witness)
+end
+
+
+local function has_intact_aof(server, record)
+return server.is_synced and redis.pcall('GET', KEYS[2]) == record.previous_id and not server.was_promoted
+end
+
+
+local function has_failed_back(server, record, client)
+local is_same_process = string.sub(record.term, 1, #server.id + 1) == server.id .. '/'
+local knows_later_record = (record.since_ms or 0) > 0 and (client.last_since_ms or 0) > record.since_ms
+return (is_same_process and server.second_id ~= '' and server.term ~= record.term)
+or (has_seen_other(server, record, client) and knows_later_record)
+end
+
+
+
+local function change_of(server, record, client)
+if record.is_missing or client.trusts_disk then
+return nil
+elseif was_loaded(server, record, client) then
+return has_intact_aof(server, record) and 'reloaded' or 'replaced'
+end
+return has_failed_back(server, record, client) and 'failback' or nil
+end`;var rm=`
+
+
+
+
+local function since_ready(server, record, client, delay_ms)
+local ready_ms = client.has_reconnected and server.now or math.min(server.now, server.started_ms + delay_ms)
+return math.max(server.started_ms, ready_ms - math.floor(record.grace_ms / 2))
+end
+
+local function failover(server, _, client)
+if server.change == 'replaced' and server.was_promoted then
+return server.now + client.overlap_ms, 'promoted'
+end
+end
+
+local function failback(server, _, client)
+if server.change == 'failback' then
+return server.now + client.overlap_ms, 'failback'
+end
+end
+
+local function restart(server, record, client)
+if server.change == 'replaced' then
+local has_slot_moved = server.node ~= '' and server.node ~= record.node
+return since_ready(server, record, client, load_ms_of(server)), has_slot_moved and 'moved' or 'restarted'
+end
+end
+
+local function slow_restart(server, record, client)
+if server.change == 'replaced' and client.distrusts_new then
+return since_ready(server, record, client, MAX_START_MS), 'restarted'
+end
+end
+
+local function data_loss(server, record, client)
+if has_seen_other(server, record, client) then
+return since_noticed(server, record, client), 'emptied'
+end
+end
+
+
+local function find_node(client, prefix)
+return select(2, string.find(client.nodes, ' ' .. prefix, 1, true))
+end
+
+
+local function is_new_node(server, client)
+local known_epoch = tonumber(string.match(client.nodes, ' %*=(%S+)'))
+if server.id == '' or not known_epoch then
+return false
+end
+local epoch = tonumber(info_field(server.cluster, 'cluster_my_epoch')) or (client.has_lost_a_node and math.huge or 0)
+local has_restarted = server.node ~= '' and find_node(client, server.node .. ':')
+and not find_node(client, server.node .. ':' .. server.id .. '/')
+local is_young = client.has_lost_a_node and server.now - server.started_ms < client.age_ms
+return has_restarted or is_young or (server.was_promoted and epoch > known_epoch)
+end
+
+
+local function lost_slots(server, record, client)
+local known = find_node(client, server.node .. ':' .. server.term .. '=')
+local grace_seen_ms = known and tonumber(string.match(client.nodes, '^%S+', known + 1))
+if known and grace_seen_ms >= 0 then
+return since_noticed(server, record, client, grace_seen_ms), server.was_promoted and 'promoted' or 'emptied'
+elseif not known and is_new_node(server, client) then
+return since_noticed(server, record, client), server.was_promoted and 'promoted' or 'unsure'
+end
+end
+
+
+local function new_server(server, record, client)
+local is_new = record.why == '' and (record.since_ms or server.now) < server.started_ms + MAX_START_MS
+if is_new and client.distrusts_new then
+return since_noticed(server, record, client), 'emptied'
+end
+end
+
+
+
+local function found_by_other(server, record, client)
+local is_excused = record.checked_ms and client.trusts_disk and record.why ~= 'replaced'
+if not record.since_ms or record.checked_ms == record.since_ms or is_excused then
+return nil
+elseif record.checked_ms or record.why ~= '' or has_late_loss(server, record) then
+return record.since_ms, record.why ~= '' and record.why or 'restarted'
+end
+end
+
+
+local function dates_start(server, client)
+return client.distrusts_new and not client.trusts_disk and server.own_id
+end
+
+
+local function slow_restart_found_by_other(server, record, client)
+local found_ms = found_by_other(server, record, client)
+
+local was_start = found_ms and found_ms >= server.started_ms - 2000 and (record.checked_ms or record.why ~= 'emptied')
+if was_start and dates_start(server, client) and record.ready ~= server.id and not server.was_promoted then
+return since_ready(server, record, client, MAX_START_MS), 'restarted'
+end
+end
+
+local function not_admitted(server, record, client)
+
+local is_latecomer = not client.is_alone and (record.begun == 'later' or (record.begun == '' and record.until_ms > 0))
+if is_unproven(record, client) or (is_latecomer and not record.checked_ms and record.why == '') then
+return since_noticed(server, record, client), 'emptied'
+end
+end
+
+
+
+local function predecessor_of(server, record, client)
+local name = client.last_id == '?' and whole(client.last_since_ms or 0) or string.sub(client.last_id, 1, 12)
+local is_listed = string.find(' ' .. record.replaces .. ' ', ' ' .. name .. ' ', 1, true)
+if name == '' or client.last_id == server.id or is_listed or not client.disconnected_ms then
+return nil
+end
+local restart_ms, loss_ms = restart(server, record, client), data_loss(server, record, client)
+return (restart_ms or loss_ms) and math.max(restart_ms or 0, loss_ms or 0), name
+end
+
+
+
+
+local function takeover(server, record, client)
+local ended_ms = predecessor_of(server, record, client)
+if ended_ms and server.now - client.disconnected_ms > ended_ms then
+return server.now + (server.was_promoted and client.overlap_ms or 0), 'replaced'
+end
+end
+
+local REASONS = {
+{ 'failover', failover },
+{ 'failback', failback },
+{ 'restart', restart },
+{ 'slow_restart', slow_restart },
+{ 'data_loss', data_loss },
+{ 'lost_slots', lost_slots },
+{ 'new_server', new_server },
+{ 'found_by_other', found_by_other },
+{ 'slow_restart_found_by_other', slow_restart_found_by_other },
+{ 'not_admitted', not_admitted },
+{ 'takeover', takeover },
+}
+
+
+local function latest_reason(server, record, client)
+local latest = {}
+for _, reason in ipairs(REASONS) do
+local since_ms, why = reason[2](server, record, client)
+if since_ms and (not latest.since_ms or since_ms > latest.since_ms) then
+latest = { reason = reason[1], since_ms = since_ms, why = why }
+end
+end
+return latest
+end`;var om=`
+
+
+
+
+
+
+
+local function write_witness(witness, synced_id)
+if not pcall(redis.set_repl, redis.REPL_ALL) then
+return false
+end
+redis.call('SET', witness, 1)
+if synced_id then
+redis.set_repl(redis.REPL_AOF)
+redis.call('SET', witness, synced_id)
+end
+redis.set_repl(redis.REPL_NONE)
+redis.call('SET', witness, 1)
+local is_compact = redis.call('OBJECT', 'ENCODING', witness) ~= 'raw'
+redis.pcall('SETRANGE', witness, 0, 1)
+redis.set_repl(redis.REPL_ALL)
+if is_compact and redis.call('OBJECT', 'ENCODING', witness) == 'raw' then
+return true
+end
+redis.call('DEL', witness)
+return false
+end`;var sm=`
+
+
+local function plan_grace(server, record, client)
+local grace = latest_reason(server, record, client)
+grace.since_ms = grace.since_ms or since_noticed(server, record, client)
+local ends_ms = grace.since_ms + record.grace_ms
+local is_ended = grace.since_ms == tonumber(record.ended) and not server.change
+grace.is_lengthened = not is_ended and (grace.why or record.until_ms > server.now)
+and ends_ms > math.max(server.now, record.until_ms)
+
+grace.is_written = grace.is_lengthened or is_unproven(record, client)
+grace.until_ms = grace.is_written and ends_ms or record.until_ms
+return grace
+end
+
+local function advance_tokens(server, record)
+local token = math.max(record.high_token or 0, token_at(server.now))
+set(record, 'high', token)
+set(record, 'floor', token)
+end
+
+
+
+local function protect_tokens(server, record, client)
+local is_same_data = not server.has_stale_witness and server.id ~= '' and server.term == record['token-term']
+
+local lacks_counter = client.skips_grace and (not record.high_token or record.floor == '')
+if (record.high_token and not is_same_data) or lacks_counter then
+advance_tokens(server, record)
+end
+set(record, 'token-id', server.id)
+set(record, 'token-term', server.term)
+
+set(record, 'id', record.previous_id == '' and server.id or record.id)
+end
+
+
+local function note_predecessor(server, record, client)
+local ended_ms, name = predecessor_of(server, record, client)
+if ended_ms then
+set(record, 'replaces', record.replaces == '' and name or name .. ' ' .. string.match(record.replaces, '^%S+ ?%S* ?%S*'))
+end
+end
+
+
+
+local function compare_setups(server, record, client)
+local written_ms, policy_field, setup = string.match(record.setup, '^(%d+) (%S+) (%S+)$')
+if setup == client.setup or client.setup == '' or client.is_sweep then
+return nil
+end
+set(record, 'setup', whole(server.now) .. ' ' .. client.policy_field .. ' ' .. client.setup)
+if not setup or not client.is_first then
+return setup and tonumber(written_ms) >= server.now - client.age_ms and setup
+elseif string.match(setup, '^[^,]*') ~= string.match(client.setup, '^[^,]*') and policy_field ~= client.policy_field then
+set(record, policy_field, string.match(redis.call('HGET', KEYS[1], policy_field) or '', '^%S*') .. ' 0')
+end
+end
+
+local function write_grace(server, record, client, grace)
+if grace.is_written then
+set(record, 'until', grace.until_ms)
+elseif is_outside(record, client) then
+mark_as_outside(record)
+end
+
+if grace.why and (grace.is_lengthened or server.change or record.why == '') then
+local is_known = server.second_offset or grace.why == 'emptied' or grace.why == 'replaced'
+set(record, 'why', is_known and grace.why or 'unsure')
+end
+if grace.why and (grace.is_lengthened or server.change) then
+advance_tokens(server, record)
+elseif not record.high_token and client.is_alone then
+set(record, 'high', token_at(server.now))
+end
+if server.change then
+set(record, 'created', '')
+set(record, 'ended', '')
+elseif not record.since_ms and not grace.why then
+set(record, 'created', whole(grace.since_ms) .. ' ' .. server.id)
+end
+
+
+local kept_grace_ms = server.change and client.grace_ms or record.grace_ms
+set(record, 'grace', kept_grace_ms)
+set(record, 'since', grace.since_ms)
+set(record, client.policy_field, whole(grace.since_ms) .. ' ' .. whole(kept_grace_ms))
+end
+
+
+local function write_process(server, record, client)
+set(record, 'node', server.node)
+set(record, 'ready', dates_start(server, client) or record.ready)
+if client.trusts_disk then
+protect_tokens(server, record, client)
+elseif server.id ~= '' or server.change then
+set(record, 'id', server.id)
+set(record, 'term', server.term)
+set(record, 'run', server.own_id and fact(server, 'server', 'run_id') or record.run)
+elseif record.term == '' then
+set(record, 'term', server.term)
+end
+local knows_syncing = client.has_facts and server.own_id and not client.trusts_disk
+local renews_witness = server.needs_witness or (server.has_witness and knows_syncing)
+local synced_id = server.is_synced and not client.trusts_disk and server.own_id
+if renews_witness and not client.trusts_disk then
+set(record, 'synced', synced_id or '')
+end
+save(record)
+if renews_witness then
+server.has_witness = write_witness(KEYS[2], synced_id)
+end
+end
+
+
+
+local function set_expiry(server, record, client, grace)
+local new_until_ms = client.distrusts_new and server.started_ms + MAX_START_MS or 0
+local needed_ms = math.max(server.now, grace.until_ms, new_until_ms) - server.now + record.grace_ms
+for _, key in ipairs(KEYS) do
+if not client.is_sweep then
+redis.call('PERSIST', key)
+elseif record.is_missing or redis.call('PTTL', key) > 0 then
+redis.call('PEXPIRE', key, whole(needed_ms))
+end
+end
+end`;var im=`
+local client = read_client()
+local server = read_server(client)
+local record = read_record(client)
+
+if client.skips_grace then
+protect_tokens(server, record, client)
+date_for_older_versions(server, record, client)
+save(record)
+server.has_witness = server.needs_witness and write_witness(KEYS[2]) or server.has_witness
+return tagged('checked ' .. signs_of(server) .. ' - - 0 0 - - - - -')
+end
+
+if needs_facts(server, record, client) then
+return tagged('needs-facts - ' .. (server.own_id or '-') .. ' ' .. (record.since_ms and record.since or '-'))
+end
+
+forget_unproven_date(server, record, client)
+read_cluster(server)
+server.change = change_of(server, record, client)
+local grace = plan_grace(server, record, client)
+if client.is_sweep and not grace.is_lengthened and not server.change then
+return tagged('checked - - - 0 0 - - - - -')
+end
+
+write_grace(server, record, client, grace)
+note_predecessor(server, record, client)
+local other_setup = compare_setups(server, record, client)
+write_process(server, record, client)
+set_expiry(server, record, client, grace)
+
+return tagged(table.concat({
+'checked',
+signs_of(server),
+server.id == '' and '-' or server.id,
+whole(grace.since_ms),
+grace.is_lengthened and record.until_ms <= server.now and 1 or 0,
+whole(math.max(0, grace.until_ms - server.now)),
+server.node .. ':' .. server.term,
+client.is_first and eviction_policy_of(server) or '-',
+info_field(server.cluster, 'cluster_current_epoch') or '-',
+grace.reason or '-',
+other_setup or '-',
+}, ' '))
+`;var am=[vn,b,w,v,h,zu,h,I,S,h,A,Zu,h,Ju,h,I,em,tm,h,nm,h,rm,h,I,om,sm,im].join(`
+`);var $o=`
+
+
+
+
+
+
+
+
+
+
+
+`;var kt=`
+
+
+local function holds(lock, value)
+local holder = redis.pcall('GET', lock)
+if type(holder) ~= 'table' then
+return holder == value or token_of(holder, value) ~= nil
+elseif not is_shared(lock) then
+return 'broken ' .. holder.err
+end
+return (tonumber(redis.call('ZSCORE', lock, value)) or 0) > now_ms()
+end
+
+
+local function lengthen(lock, value, ttl_ms, is_reader)
+local ends_ms = is_reader and now_ms() + ttl_ms
+if ends_ms and ends_ms > (tonumber(redis.call('ZSCORE', lock, value)) or 0) then
+redis.call('ZADD', lock, string.format('%.0f', ends_ms), value)
+end
+if redis.call('PTTL', lock) < tonumber(ttl_ms) then
+redis.call('PEXPIRE', lock, ttl_ms)
+end
+end`;var lm=`
+local grace = until_ms and string.format(' %.0f', until_ms) or ''
+local grace_left_ms = until_ms and until_ms - now_ms() or 0
+
+
+
+
+local function rival(key, token, is_reader)
+local found = redis.call('MGET', KEYS[key], KEYS[key + 1], KEYS[key + 2], KEYS[key + 3])
+local stored = found[1] and (tonumber(string.match(found[1], '|(%d+)$')) or math.huge) or 0
+local counter, confirmed = tonumber(found[2]) or 0, tonumber(found[4]) or 0
+if found[3] or stored == math.huge or (confirmed > token and (not is_reader or stored == confirmed)) then
+return 'lost'
+elseif stored >= token or (counter > token and not is_reader) then
+return 'contested'
+end
+end
+
+
+local function confirm(key, value, ttl_ms, token, is_reader, is_missing)
+if not is_reader and is_missing then
+redis.call('SET', KEYS[key], value .. '|' .. token, 'PX', ttl_ms)
+elseif not is_reader then
+redis.call('SET', KEYS[key], value .. '|' .. token, 'KEEPTTL')
+elseif redis.call('TYPE', KEYS[key]).ok == 'string' then
+redis.call('DEL', KEYS[key])
+end
+local found = redis.call('MGET', KEYS[key + 1], KEYS[key + 3])
+if tonumber(token) > (tonumber(found[1]) or 0) then
+redis.call('SET', KEYS[key + 1], token, 'PX', idle_ms)
+end
+
+
+if not tonumber(found[1]) and floor > 0 and high > floor then
+floor = high
+redis.call('HSET', record, 'floor', string.format('%.0f', floor))
+end
+if grace_left_ms > 0 and tonumber(token) >= (tonumber(found[2]) or 0) then
+redis.call('SET', KEYS[key + 3], token, 'PX', string.format('%.0f', grace_left_ms))
+end
+raise_high(tonumber(token))
+end
+
+
+local function extend(first, last, value, ttl_ms, token, mode, action, insists_on)
+local is_reader, is_missing, is_contested = mode == 'shared', {}, false
+for i = first, last, 4 do
+local held = holds(KEYS[i], value)
+if type(held) == 'string' then
+return held
+end
+is_missing[i] = not held or nil
+end
+if not is_checked and (next(is_missing) or action == 'assert') then
+return nil
+end
+for i in pairs(is_missing) do
+local doubt = not until_ms and 'lost' or rival(i, tonumber(token), is_reader)
+if doubt == 'lost' or (doubt and grace_left_ms <= 0) then
+return 'lost' .. grace
+end
+is_contested = is_contested or doubt
+end
+if is_contested and tonumber(insists_on) ~= until_ms then
+return 'contested' .. grace .. ' ' .. (redis.call('HGET', record, 'why') or '-')
+end
+for i = first, last, 4 do
+if until_ms then
+confirm(i, value, ttl_ms, token, is_reader, is_missing[i])
+end
+if until_ms or action == 'extend' then
+lengthen(KEYS[i], value, ttl_ms, is_reader)
+end
+end
+return 'extended' .. grace
+end
+
+local answers, key = {}, 3
+for arg = 6, #ARGV, 7 do
+local last = key + 4 * ARGV[arg] - 1
+local answer = extend(key, last, unpack(ARGV, arg + 1, arg + 6))
+if not answer then
+save_high()
+return tagged('unchecked')
+end
+answers[#answers + 1] = answer
+key = last + 1
+end
+save_high()
+return tagged(table.concat(answers, '\\n'))
+`;var dm=[$o,P,b,w,v,$,A,Q,h,z,h,I,_,S,B,kt,lm].join(`
+`);var cm=`
+
+
+
+
+
+
+
+
+
+
+
+
+`;var um=`
+local run_now = string.find(ARGV[3], 'run-id', 1, true) and info_field(info('server'), 'run_id') or ''
+local kept = redis.call('HMGET', KEYS[1], 'high', 'run', 'until', 'mark', 'begun')
+local high, run, until_ms, mark = tonumber(kept[1]), kept[2], tonumber(kept[3]), kept[4]
+local is_unproven = string.find(ARGV[3], 'quorum') and not kept[5] and not until_ms
+if not high or (is_unproven and mark) then
+if not mark or string.sub(mark, 1, #run_now + 1) ~= run_now .. '|' then
+mark = run_now .. '|' .. table.concat(redis.call('TIME'), '.') .. '|' .. ARGV[4]
+redis.call('HSET', KEYS[1], 'mark', mark)
+end
+return tagged(string.format('amnesiac %.0f %s', now_ms(), mark))
+elseif is_unproven or (run_now ~= '' and run and run ~= '' and run ~= run_now) then
+
+return tagged(string.format('quarantined 0 %.0f', high))
+elseif not until_ms then
+return tagged(string.format('voting %.0f', high) .. (kept[5] and ' ' .. kept[5] or ''))
+elseif until_ms > now_ms() then
+return tagged(string.format('quarantined %.0f %.0f', until_ms - now_ms(), high))
+end
+return tagged(string.format('unrecovered %.0f %.0f', until_ms, high))
+`;var mm=[cm,b,w,v,h,S,h,A,um].join(`
+`);var fm=`
+
+
+
+
+`;var hm=`
+local function join(first, last, value, ttl_ms, token)
+local refused, _, own = objection(first, last, value, 0)
+if refused then
+return refused
+end
+for i = first, last, 3 do
+store(KEYS[i], value .. '|' .. token, ttl_ms, own[i])
+raise_counter(KEYS[i + 1], token)
+end
+raise_high(tonumber(token))
+return token
+end
+
+local answers, refused, key = {}, refusal(), 3
+for arg = 6, #ARGV, 4 do
+local last = key + 3 * ARGV[arg] - 1
+answers[#answers + 1] = refused or join(key, last, unpack(ARGV, arg + 1, arg + 3))
+key = last + 1
+end
+save_high()
+return tagged(table.concat(answers, '\\n'))
+`;var pm=[fm,P,b,w,v,$,A,Q,Ue,h,S,ke,h,I,z,h,_,B,gt,hm].join(`
+`);var Sn=`
+
+
+
+
+
+
+`;var ym=`
+local function peek(lock, counter)
+local holder = redis.pcall('GET', lock)
+if type(holder) == 'string' then
+local value, token = string.match(holder, '^(%S+)|(%d+)$')
+if token == '0' then
+
+return 'free'
+end
+return string.format('holder %s %s %.0f 0', value or '-', token or '0', redis.call('PTTL', lock))
+elseif holder and redis.call('TYPE', lock).ok ~= 'zset' then
+return 'broken ' .. holder.err
+end
+local now, count, last = now_ms(), 0, nil
+local readers = redis.call('ZRANGEBYSCORE', lock, string.format('(%.0f', now), '+inf', 'WITHSCORES')
+for i = 1, #readers, 2 do
+if readers[i] ~= '!' then
+count, last = count + 1, i
+end
+end
+if last then
+local token = redis.call('GET', counter) or '0'
+return string.format('holder %s %s %.0f %d', readers[last], token, readers[last + 1] - now, count)
+end
+return until_ms and until_ms > now and refusal() or 'free'
+end
+
+local answers = {}
+for i = 3, #KEYS, 2 do
+answers[#answers + 1] = peek(KEYS[i], KEYS[i + 1])
+end
+return tagged(table.concat(answers, '\\n'))
+`;var gm=[Sn,P,b,w,v,$,A,Q,Ue,h,S,ke,ym].join(`
+`);var km=`
+
+
+
+
+
+
+
+
+`;var bm=`
+local function leave(queue, alive, waiter)
+redis.call('ZREM', queue, waiter)
+redis.call('ZREM', alive, waiter)
+end
+
+local function purge(queue, alive)
+for _, waiter in ipairs(redis.call('ZRANGEBYSCORE', alive, '-inf', now_ms())) do
+leave(queue, alive, waiter)
+end
+end
+
+local function next_ticket(queue, waiter)
+local mine = redis.call('ZSCORE', queue, waiter)
+local last = redis.call('ZREVRANGE', queue, 0, 0, 'WITHSCORES')[2]
+return tonumber(mine) or (tonumber(last) or 0) + 1
+end
+
+local function stand(first, last, waiter, ticket, life_ms)
+local before, wanted = 0, ticket
+for i = first, last, 2 do
+purge(KEYS[i], KEYS[i + 1])
+wanted = math.max(wanted, ticket > 0 and ticket or next_ticket(KEYS[i], waiter))
+end
+for i = first, last, 2 do
+redis.call('ZADD', KEYS[i], string.format('%.0f', wanted), waiter)
+redis.call('ZADD', KEYS[i + 1], string.format('%.0f', now_ms() + life_ms), waiter)
+for key = i, i + 1 do
+if redis.call('PTTL', KEYS[key]) < life_ms then
+redis.call('PEXPIRE', KEYS[key], life_ms)
+end
+end
+before = math.max(before, redis.call('ZRANK', KEYS[i], waiter))
+end
+return string.format('place %d %.0f', before, wanted)
+end
+
+local answers, key = {}, 2
+for arg = 4, #ARGV, 4 do
+local last, ticket = key + 2 * ARGV[arg] - 1, tonumber(ARGV[arg + 2])
+if ticket < 0 then
+for i = key, last, 2 do
+leave(KEYS[i], KEYS[i + 1], ARGV[arg + 1])
+if ticket == -2 and redis.call('EXISTS', KEYS[i]) == 1 then
+redis.pcall(ARGV[3], KEYS[i], ARGV[arg + 1])
+end
+end
+answers[#answers + 1] = 'place 0 0'
+else
+answers[#answers + 1] = stand(key, last, ARGV[arg + 1], ticket, tonumber(ARGV[arg + 3]))
+end
+key = last + 1
+end
+return tagged(table.concat(answers, '\\n'))
+`;var wm=[km,b,w,v,h,S,bm].join(`
+`);var Rm=`
+local function raise(first, last, value, token)
+for i = first, last, 2 do
+local held = high and holds(KEYS[i], value)
+if held ~= true then
+return held or 'lost'
+end
+end
+for i = first, last, 2 do
+if not is_shared(KEYS[i]) then
+redis.call('SET', KEYS[i], value .. '|' .. token, 'KEEPTTL')
+end
+raise_counter(KEYS[i + 1], token)
+end
+raise_high(tonumber(token))
+return token
+end
+
+local answers, key = {}, 3
+for arg = 6, #ARGV, 3 do
+local last = key + 2 * ARGV[arg] - 1
+answers[#answers + 1] = raise(key, last, ARGV[arg + 1], ARGV[arg + 2])
+key = last + 1
+end
+save_high()
+return tagged(table.concat(answers, '\\n'))
+`;var vm=[b,P,b,w,v,$,A,Q,h,z,h,I,_,S,B,kt,Rm].join(`
+`);var Sm=`
+
+
+
+
+
+
+
+
+
+
+local publish = ARGV[7]
+`;var bt=`
+local function channel_of(lock, queue)
+return is_plain and queue or lock
+end`;var En=`
+
+
+
+local function tell(channel, message)
+local count = redis.pcall(publish, channel, message)
+count = type(count) == 'number' and count or 0
+if publish == 'SPUBLISH' and (redis.pcall('PUBSUB', 'NUMSUB', channel)[2] or 0) > 0 then
+count = count + redis.call('PUBLISH', channel, message)
+end
+return count
+end`;var Cn=`local function inbox_of(lock, queue, client)
+return (string.sub(client, 1, 1) == '+' and queue or channel_of(lock, queue)) .. ':to:' .. client
+end`;var Qo=`
+
+local STALE_MS = 3000
+local RESERVED_MS = 1000
+local MAX_SKIPPED = 128
+
+
+local function subscribers(one, other)
+local plain = redis.pcall('PUBSUB', 'NUMSUB', one, other)
+local sharded = publish == 'SPUBLISH' and redis.pcall('PUBSUB', 'SHARDNUMSUB', one, other) or {}
+if plain[2] then
+return plain[2] + (sharded[2] or 0), plain[4] + (sharded[4] or 0)
+end
+end
+
+
+local function slot_of(lock, queue)
+local at = 1
+while at < #lock and string.byte(lock, at) == string.byte(queue, at) do
+at = at + 1
+end
+return tonumber(string.match(lock, '^%d*', at)) or 0
+end
+
+
+local function reserve(lock, value)
+redis.call('SET', lock, value .. '|0', 'PX', RESERVED_MS)
+end
+
+
+
+local function hand_over(lock, queue, last_token, grant_to)
+local broadcast, passed = channel_of(lock, queue), 0
+for _ = 1, MAX_SKIPPED do
+local entry = redis.call('ZRANGE', queue, passed, passed)[1]
+if not entry then
+return false
+end
+local mark, client, ttl_ms, queued_ms, value = string.match(entry, '^([*+]?)(%S+) (%d+) (%d+) (%S+)$')
+local slot = mark == '+' and slot_of(lock, queue)
+local channel = inbox_of(lock, queue, mark .. client)
+local waited_ms = math.max(0, now_ms() - queued_ms)
+local listening, unqueued = subscribers(channel, broadcast)
+if waited_ms >= STALE_MS or (listening == 0 and mark ~= '*') then
+
+tell(channel, 'try')
+redis.call('ZREM', queue, entry)
+elseif mark == '*' then
+
+redis.call('ZREM', queue, entry)
+reserve(lock, value)
+return false
+elseif slot and slot >= tonumber(string.match(client, '^%d+')) then
+
+passed = passed + 1
+elseif not (listening or slot) or ((unqueued or 0) > 0 and last_token % 2 == 1) then
+
+
+tell(channel, listening and 'later' or 'try')
+return false
+else
+local token = (listening or 0) > 0 and grant_to and grant_to(value, ttl_ms)
+local grant = string.format('%s %s %.0f', value, token or '0', waited_ms)
+redis.call('ZREM', queue, entry)
+
+if tell(channel, slot and grant .. ' ' .. slot or token and grant or 'try') > 0 or listening then
+if not token then
+reserve(lock, value)
+end
+return true
+end
+end
+end
+return false
+end`;var Em=`
+local tombstone_ms = tonumber(ARGV[6])
+
+local MAX_HANDED_TTL_MS = 10000
+
+
+local may_grant = is_checked and has_joined and not until_ms and sign ~= 'record'
+
+
+local function granter(lock, counter)
+return function(value, ttl_ms)
+if may_grant and tonumber(ttl_ms) <= MAX_HANDED_TTL_MS then
+local token = counter_value(redis.call('MGET', counter)[1]) + 1
+local shown = string.format('%.0f', token)
+redis.call('SET', lock, value .. '|' .. shown, 'PX', ttl_ms)
+redis.call('SET', counter, shown, 'PX', idle_ms)
+raise_high(token)
+return shown
+end
+end
+end
+
+
+local function leave(lock, value)
+redis.call('ZREMRANGEBYSCORE', lock, '-inf', now_ms())
+if redis.call('ZREM', lock, value) == 0 then
+return false
+end
+local first = redis.call('ZRANGE', lock, 0, 1)
+return true, not first[1] or (first[1] == '!' and not first[2])
+end
+
+
+
+local function wake_first_writer(lock, queue)
+for _, entry in ipairs(redis.call('ZRANGE', queue, 0, MAX_SKIPPED - 1)) do
+local client = string.match(entry, '^[^*]%S*')
+if client then
+return tell(inbox_of(lock, queue, client), 'later')
+end
+end
+end
+
+local function release(first, last, value, mode, revoked_ms)
+local count, heard, notifies = 0, 0, mode ~= '0'
+for i = first, last, 4 do
+local holder = redis.pcall('GET', KEYS[i])
+local keep_ms = revoked_ms > 0 and math.max(revoked_ms, redis.call('PTTL', KEYS[i]) + 1) or 0
+local was_held, is_free
+if type(holder) ~= 'table' then
+local token = token_of(holder, value)
+was_held = token and redis.call('DEL', KEYS[i])
+is_free = token and not (notifies and hand_over(KEYS[i], KEYS[i + 3], token, granter(KEYS[i], KEYS[i + 1])))
+if token == 0 and not notifies then
+wake_first_writer(KEYS[i], KEYS[i + 3])
+end
+elseif is_shared(KEYS[i]) then
+was_held, is_free = leave(KEYS[i], value)
+
+if is_free and is_checked and not until_ms then
+redis.call('DEL', KEYS[i + 1])
+
+is_free = not (notifies and hand_over(KEYS[i], KEYS[i + 3], 0))
+end
+else
+return 'broken ' .. holder.err
+end
+count = was_held and count + 1 or count
+
+if (not was_held and mode ~= '2') or (was_held and (not is_checked or until_ms)) then
+keep_ms = math.max(keep_ms, tombstone_ms)
+end
+if keep_ms > 0 and keep_ms > redis.call('PTTL', KEYS[i + 2]) then
+redis.call('SET', KEYS[i + 2], '', 'PX', keep_ms)
+end
+if is_free and notifies then
+heard = heard + tell(channel_of(KEYS[i], KEYS[i + 3]), value)
+end
+end
+return 'released ' .. count .. (heard > 0 and ' ' .. heard or '')
+end
+
+local answers, key = {}, 3
+for i = 1, (#ARGV - 7) / 4 do
+local arg = 4 * i + 4
+local last = key + 4 * ARGV[arg] - 1
+answers[i] = release(key, last, ARGV[arg + 1], ARGV[arg + 2], tonumber(ARGV[arg + 3]))
+key = last + 1
+end
+save_high()
+return tagged(table.concat(answers, '\\n'))
+`;var Cm=[Sm,P,b,w,v,$,A,Q,h,h,bt,En,h,_,S,B,h,z,h,b,h,_,Cn,Qo,Em].join(`
+`);var xm=`
+
+if ARGV[3] == '-' and redis.call('EXISTS', unpack(KEYS, 3)) == 0 then
+return tagged('permits current' .. string.rep(' 0', #KEYS - 2))
+end
+
+local own, words, has_older = ARGV[3], { 'permits', '' }, false
+for i, holder in ipairs(redis.call('MGET', unpack(KEYS, 3))) do
+local word = holder and '-1' or '0'
+if holder and own ~= '-' then
+local left_ms = redis.call('PTTL', KEYS[i + 2])
+
+word = left_ms == 0 and 1 or left_ms
+word = string.find(holder, own, 1, true) == 1 and word .. '=' .. string.match(holder, '^[^@|]*') or word
+has_older = has_older or not string.find(holder, '^[^-]*%-p')
+end
+words[i + 2] = word
+end
+for _, entry in ipairs(own ~= '-' and redis.call('ZRANGE', KEYS[2], 0, 15) or {}) do
+has_older = has_older or string.sub(entry, 1, 1) ~= '+'
+end
+words[2] = has_older and 'older' or 'current'
+return tagged(table.concat(words, ' '))
+`;var Tm=[Sn,b,w,v,xm].join(`
+`);var Mm=`
+local key, period_ms, next_ms = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2])
+local now, tolerance_ms = now_ms(), period_ms / 4
+local due_ms = tonumber(redis.call('GET', key)) or 0
+
+local function store(ms)
+redis.call('SET', key, string.format('%.0f', ms), 'PX', string.format('%.0f', math.max(1, ms + period_ms - now)))
+end
+
+if next_ms then
+if next_ms > due_ms then
+store(next_ms)
+end
+return tagged('stored')
+elseif now >= due_ms - tolerance_ms then
+return tagged(string.format('due %.0f', math.max(due_ms, now - tolerance_ms) + period_ms))
+elseif due_ms > now + period_ms + 2 * tolerance_ms then
+
+store(now + period_ms - tolerance_ms)
+end
+return tagged('early')
+`;var _m=[vn,w,h,S,Mm].join(`
+`);var Om=`
+local refused = refusal()
+local now = now_ms()
+
+
+
+local function closed(lock, value, is_copy)
+local kind = redis.call('TYPE', lock).ok
+if kind == 'string' then
+return redis.call('PTTL', lock)
+elseif kind == 'zset' then
+redis.call('ZREMRANGEBYSCORE', lock, '-inf', now)
+local wanted = not is_copy and redis.call('ZSCORE', lock, '!')
+if wanted and not redis.call('ZSCORE', lock, value) then
+return wanted - now, 'waiting-writer'
+end
+elseif kind ~= 'none' then
+return 'broken the lock is a ' .. kind
+end
+return nil
+end
+
+local function share(first, last, value, ttl_ms, hint, fixed)
+local token, counters, held_ms, by, writer = hint, {}, nil, nil, nil
+for i = first, last, 3 do
+local counter = redis.pcall('GET', KEYS[i + 1])
+if type(counter) == 'table' then
+return 'broken ' .. counter.err
+elseif redis.call('EXISTS', KEYS[i + 2]) == 1 then
+return 'released'
+end
+counters[i] = counter_value(counter)
+token = math.max(token, counters[i])
+local ms, who = closed(KEYS[i], value, fixed > 0)
+if type(ms) == 'string' then
+return ms
+elseif ms then
+held_ms = (ms < 0 or (held_ms or 0) < 0) and -1 or math.max(held_ms or 0, ms)
+by = by or who
+writer = writer or redis.call('MGET', KEYS[i])[1]
+end
+end
+if held_ms then
+return string.format('held %.0f %.0f', held_ms, token) .. (by and ' ' .. by or '') .. named(writer)
+end
+token = fixed > 0 and fixed or token + 1
+local shown = string.format('%.0f', token)
+for i = first, last, 3 do
+local deadline = math.max(now + ttl_ms, tonumber(redis.call('ZSCORE', KEYS[i], value)) or 0)
+redis.call('ZADD', KEYS[i], string.format('%.0f', deadline), value)
+if redis.call('PTTL', KEYS[i]) < ttl_ms then
+redis.call('PEXPIRE', KEYS[i], ttl_ms)
+end
+if token > counters[i] then
+redis.call('SET', KEYS[i + 1], shown, 'PX', idle_ms)
+end
+end
+raise_high(token)
+return 'granted ' .. shown
+end
+
+local answers, key = {}, 3
+for arg = 6, #ARGV, 5 do
+local last = key + 3 * ARGV[arg] - 1
+local ttl_ms, hint, fixed = tonumber(ARGV[arg + 2]), tonumber(ARGV[arg + 3]), tonumber(ARGV[arg + 4])
+answers[#answers + 1] = refused or share(key, last, ARGV[arg + 1], ttl_ms, hint, fixed)
+key = last + 1
+end
+save_high()
+return tagged(table.concat(answers, '\\n'))
+`;var Am=[P,P,b,w,v,$,A,Q,Ue,h,S,ke,h,z,h,_,B,Om].join(`
+`);var Lm=`
+local value, ttl_ms, own = ARGV[3], ARGV[4], {}
+for i = 2, #KEYS do
+local held = holds(KEYS[i], value)
+if type(held) == 'string' then
+return tagged(held)
+end
+own[#own + 1] = held and KEYS[i] or nil
+end
+if ttl_ms ~= '0' and #own < #KEYS - 1 then
+return tagged('lost')
+end
+for _, lock in ipairs(own) do
+if ttl_ms ~= '0' then
+lengthen(lock, value, ttl_ms, is_shared(lock))
+elseif is_shared(lock) then
+redis.call('ZREM', lock, value)
+else
+redis.call('DEL', lock)
+end
+end
+return tagged(ttl_ms == '0' and 'released ' .. #own or 'extended')
+`;var Pm=[Sn,b,w,v,h,I,_,S,B,kt,Lm].join(`
+`);var jo=`
+
+
+
+
+
+
+
+local publish = ARGV[3]
+`;var Im=`
+local requests, locks, queues = #ARGV - 3, {}, {}
+for i = 1, requests do
+locks[i], queues[i] = KEYS[2 * i], KEYS[2 * i + 1]
+end
+local holders, has_queues = redis.call('MGET', unpack(locks)), redis.call('EXISTS', unpack(queues)) > 0
+
+local answers, freed, is_usual = {}, {}, true
+for i = 1, requests do
+local holder, value = holders[i], ARGV[3 + i]
+if holder and string.sub(holder, 1, #value + 1) == value .. '|' then
+freed[#freed + 1] = locks[i]
+answers[i] = 'released 1'
+else
+answers[i], is_usual = 'again', false
+end
+end
+if freed[1] then
+redis.call('DEL', unpack(freed))
+end
+
+for i = 1, requests do
+local is_free, value = answers[i] ~= 'again', ARGV[3 + i]
+if is_free and has_queues then
+`;var Nm=`is_free = not hand_over(locks[i], queues[i], tonumber(string.sub(holders[i], #value + 2)))
+end
+local heard = is_free and tell(channel_of(locks[i], queues[i]), value) or 0
+if heard > 0 then
+answers[i], is_usual = 'released 1 ' .. heard, false
+end
+end
+return is_usual and tag + requests or tagged(table.concat(answers, '\\n'))
+`;var qm=[jo,b,w,v,h,h,bt,En,Im,b,S,h,_,Cn,Qo,Nm].join(`
+`);var Vm=`
+
+
+local QUEUE_TTL_MS = 3000
+
+local function enqueue(queue, ticket, client, ttl_ms, value)
+redis.call('ZADD', queue, ticket, string.format('%s %s %.0f %s', client, ttl_ms, now_ms(), value))
+redis.call('PEXPIRE', queue, QUEUE_TTL_MS)
+end
+
+
+local function leave(queue, ticket, client)
+local count = 0
+for _, entry in ipairs(redis.call('ZRANGEBYSCORE', queue, ticket, ticket)) do
+if string.match(entry, '^%S+') == client then
+count = count + redis.call('ZREM', queue, entry)
+end
+end
+return count
+end
+
+
+local function is_unheard(channel)
+return redis.pcall('PUBSUB', 'NUMSUB', channel)[2] == 0 and (redis.pcall('PUBSUB', 'SHARDNUMSUB', channel)[2] or 0) == 0
+end
+
+
+local function reserve(first, count, reservation)
+for i = 1, count do
+local lock = KEYS[first + 3 * (i - 1)]
+if redis.call('EXISTS', lock) == 1 and not token_of(redis.call('MGET', lock)[1], reservation) then
+return KEYS[first + 3 * count - 1 + i]
+end
+redis.call('SET', lock, reservation .. '|0', 'PX', QUEUE_TTL_MS)
+end
+end
+
+local refused = refusal()
+
+local function wait(first, count, value, ttl_ms, least, ticket, client, replaced)
+local last, left = first + 3 * count - 1, 0
+for i = 1, count do
+left = left + leave(KEYS[last + i], ticket, client)
+end
+if ttl_ms == '0' then
+return 'released ' .. left
+end
+local answer = refused or grant(first, last, value, ttl_ms, tonumber(least), replaced)
+if not string.find(answer, '^held') then
+return answer
+elseif string.sub(client, 1, 1) == '*' then
+enqueue(reserve(first, count, replaced), ticket, client, ttl_ms, replaced)
+return answer
+end
+enqueue(KEYS[last + 1], ticket, client, ttl_ms, value)
+
+local holder = redis.pcall('GET', KEYS[first])
+if type(holder) == 'string' and not string.find(holder, '@', 1, true) then
+answer = answer .. ' unqueued'
+end
+return is_unheard(inbox_of(KEYS[first], KEYS[last + 1], client)) and answer .. ' unheard' or answer
+end
+
+local answers, key = {}, 3
+for arg = 6, #ARGV, 7 do
+answers[#answers + 1] = wait(key, tonumber(ARGV[arg]), unpack(ARGV, arg + 1, arg + 6))
+key = key + 4 * ARGV[arg]
+end
+save_high()
+return tagged(table.concat(answers, '\\n'))
+`;var Fm=[$o,P,b,w,v,$,A,Q,Ue,h,S,ke,h,I,z,h,_,B,gt,h,_,bt,Cn,Vm].join(`
+`);var Dm=`
+local answers, key = {}, 2
+for arg = 4, #ARGV, 3 do
+local shared, ms = 0, ARGV[arg + 1]
+for i = key, key + ARGV[arg] - 1 do
+if is_shared(KEYS[i]) then
+shared = shared + 1
+if ms ~= '0' then
+lengthen(KEYS[i], '!', ms, true)
+elseif redis.call('ZREM', KEYS[i], '!') == 1 then
+tell(channel_of(KEYS[i]), ARGV[arg + 2])
+end
+end
+end
+answers[#answers + 1] = 'wanted ' .. shared
+key = key + ARGV[arg]
+end
+return tagged(table.concat(answers, '\\n'))
+`;var Bm=[jo,b,w,v,h,h,bt,En,h,I,_,S,B,kt,Dm].join(`
+`);var eb="acquire admit extend inspect join queue raise release share want".split(" ");function Wm(n){return eb.includes(n)?`${n}-v2`:n}var nb={acquire:$u,admit:ju,adopt:Xu,check:am,extend:dm,inspect:mm,join:pm,peek:gm,queue:wm,raise:vm,release:Cm,scan:Tm,schedule:_m,share:Am,touch:Pm,unlock:qm,wait:Fm,want:Bm};function rb(n,e){let t=tb("sha1").update(e).digest("hex");return{name:Wm(n),source:e,sha1:t}}var ob=Object.fromEntries(Object.entries(nb).map(([n,e])=>[n,rb(n,e)]));function Yo(){return ob}var Xo=class{#e;#t=0;#n=0;constructor(e){this.#e=e}get highest(){return this.#t===0&&(this.#t=this.#e.nowMs()-864e5),this.#t}next(){let{highest:e}=this,t=Math.min(Math.max(e,this.#n),e+256);return this.#n=t+1,t}recordToken(e){e>this.#t&&(this.#t=e),e+1>=this.#n&&(this.#n=0)}};var ir={idlePollers:16,confirmations:512,rounds:4096,requestsInCall:128,probedRecords:64};var wt=class{#e;#t=[];tickCount=0;#n=()=>{this.tickCount++;let e=this.#t;this.#t=[];for(let t=0;t<e.length;t++)e[t]?.()};constructor(e=fd){this.#e=e}get hasCallbacks(){return this.#t.length>0}add(e){if(this.#t.length===0){this.#e(this.#n),this.#t.push(e);return}let t=dn();this.#t.push(()=>t.runInAsyncScope(e))}whenDrained(){return new Promise(e=>this.add(e))}};var zo=class{bytes=0;#e;#t;#n=0;#r=Number.NEGATIVE_INFINITY;constructor(e,t){this.#e=e,this.#t=t}add(e){let t=3072*e.length;for(let o=0;o<e.length;o++)t+=128*(e[o]?.request.keys.length??0);let r=this.bytes>33554432&&this.#t.isStalled;if(r){let o=this.#e.monotonicMs();if(o-this.#r<5e3)return;this.#r=o}return this.bytes+=t,{bytes:t,resetCount:this.#n,isProbe:r}}remove({bytes:e,resetCount:t,isProbe:r},o){t===this.#n&&(r&&o?this.reset():this.bytes-=e)}reset(){this.#n++,this.bytes=0}};function Um(n){let{name:e,isCluster:t,weakness:r,lastSeenRestartRecords:o,evaluateOnDisk:s,info:i,syncedRun:a,subscribe:l}=n;return{name:e,isCluster:t===!0,...r&&{weakness:r},...o&&{lastSeenRestartRecords:o},evaluate:(d,c,u,m)=>n.evaluate(d,c,u,m),...s&&{evaluateOnDisk:s.bind(n)},...i&&{info:async()=>i.call(n)},...a&&{syncedRun:async()=>a.call(n)},...l&&{subscribe:async(...d)=>{let c=await l.apply(n,d);return()=>K(c)}},connectionError:()=>{try{return n.connectionError?.()}catch(d){return We(d)}},isClosed:()=>K(()=>n.isClosed?.())===!0,isReconnecting:()=>K(()=>n.isReconnecting?.())===!0,maxQueueMs:()=>K(()=>n.maxQueueMs?.()),lastFailedProbeAtMs:()=>K(()=>n.lastFailedProbeAtMs?.())??Number.POSITIVE_INFINITY,probeServer:d=>K(()=>n.probeServer?.(d)),leaveReplica:d=>K(()=>n.leaveReplica?.(d)),dropSubscriptions:()=>K(()=>n.dropSubscriptions?.()),lastDisconnectAtMs:d=>n.lastDisconnectAtMs?.(d),onReconnect:d=>n.onReconnect?.(d),onClosed:d=>n.onClosed?.(d),close:async()=>n.close?.(),withdrawRequests:async(d,c)=>n.withdrawRequests?.(d,c)}}var sb=/can't run this command or subcommand.*?(\w{40}).*?user_script:(\d+)\.?\s*$/,ib=/access (one|at least one) of the keys/,Qa=" (the Redis user needs";function Km(n,e,t){if(n.message.includes(Qa))return;let[,r,o]=sb.exec(n.message)??[],i=[...(e.find(a=>a.sha1===r)?.source.split(`
+`)[Number(o)-1]??"").matchAll(/redis\.call\('(\w+)'/g)].map(([,a=""])=>`+${a.toLowerCase()}`);i.length>0?n.message+=`${Qa} the permission ${i.join(" ")})`:ib.test(n.message)&&(n.message+=`${Qa} access to the lock's key and to ~${t}*)`)}var ab=3,Zo=class{#e;#t;#n;#r;#o;#s=!1;#i=0;#a=!1;constructor(e,t,{isInUse:r=()=>!1,onReachable:o=()=>{}}){this.#r=o,this.#e=e,this.#t=t,this.#n=r}onRequest(){this.#e.isReconnecting?.()!==!0||this.#a||(this.#s=!0,this.#o===void 0&&this.#l())}onWait(){this.#o===void 0&&this.onRequest()}close(){this.#a=!0,this.#o?.cancel()}#l(){if(this.#o=void 0,this.#e.isReconnecting?.()!==!0){this.#r();return}!this.#s&&!this.#n()||((this.#s||++this.#i>=ab)&&(this.#s=!1,this.#i=0,this.#e.probeServer?.(this.#t)),this.#o=this.#t.setTimer(()=>this.#l(),100))}};var Jo=class{#e;#t;#n=new WeakMap;#r=new Set;#o;#s=!1;constructor(e,t){this.#e=e,this.#t=t}add(e){let t=this.#e.monotonicMs(),r=this.#n.get(e)??t;if(this.#s||this.#r.size>=1024||t-r>=(e.retryForMs??0))return;this.#n.set(e,r),this.#r.add(e);let o=Math.min(50+(t-r)/2,1e3);this.#o??=this.#e.setTimer(()=>this.flush(),o)}flush(){this.#o?.cancel(),this.#o=void 0;let e=[...this.#r];this.#r.clear();for(let t of e)this.#t(t)}close(){this.#s=!0,this.#o?.cancel(),this.#r.clear()}};var xn=class{#e=new Map;merge(e){let{script:t}=e[0].request,r=this.#e.get(t)??[],o=r.find(l=>lb(e,l.parts));if(o!==void 0)return o.whole;let s=[],i=[];for(let l=0;l<e.length;l++){let{request:d}=e[l];for(let c=0;c<d.keys.length;c++)s.push(d.keys[c]);for(let c=0;c<d.args.length;c++)i.push(d.args[c])}let a={script:t,keys:s,args:i,cachedUnbatchedCall:void 0};return this.#e.set(t,[...r.slice(-1),{parts:e,whole:a}]),a}};function lb(n,e){if(n.length!==e.length)return!1;for(let t=0;t<n.length;t++)if(n[t]?.request!==e[t]?.request)return!1;return!0}var es={kind:"responsive"};function Hm(n,e){return n.kind==="silent"?n:{kind:"silent",sinceMs:Qm(n,e),silentSinceMs:e}}function Gm(n,e,t){return{kind:"failing",sinceMs:Qm(n,t),failedAtMs:t,cause:e}}function $m(n,e){return e||n.kind==="responsive"?es:{kind:"recovering",sinceMs:n.sinceMs}}function Qm(n,e){return n.kind==="responsive"?e:n.sinceMs}var ts=class{#e;#t=0;#n;#r;#o=0;constructor(e){this.#e=e}get lagMs(){return this.#o}isQueuedInBurst(e){return this.#n===void 0||e>this.#n?!1:this.#r===void 0||this.#r<=e}onCall({batch:e}){this.#t+=e.length,this.#t>=256&&(this.#n=this.#e.monotonicMs())}onReply({batch:e,requestedAtMs:t},r,o){this.#t=Math.max(0,this.#t-e.length),this.#r=t,this.#o=r?0:o-t}onReconnect(){this.#t=0,this.#o=0}};var jm=250,db=1e3,ja=1e3,cb=3e4,ns=class{dueAtMs=0;timerLink;#e;#t;#n;#r;#o=es;#s;#i=!1;#a;#l=0;#d=new Map;constructor(e,t){this.#e=e,this.#t=t,this.#n=new ts(t.world)}get isResponsive(){return this.#o.kind==="responsive"&&!this.#u}get isReconnecting(){return this.#e.isReconnecting?.()===!0}wasUnresponsiveAt(e){let t=this.#o;return this.#u?!0:t.kind!=="responsive"&&t.sinceMs<=e&&!this.isBusyAheadOf(e)}get isPreferred(){return this.#s!==void 0||this.#i||!this.isResponsive?!1:this.#r===void 0||this.#m<this.#t.spareAfterMs}get isStalled(){return this.#u||this.#c>=ja||this.#n.lagMs>cb}get timedOutAtMs(){return this.#o.kind==="silent"?this.#t.world.monotonicMs():this.#a}describeFailure(e){let[t,{world:r,timeoutMs:o}]=[this.#o,this.#t],s=r.monotonicMs(),i=this.#e.connectionError?.();if(i!==void 0)return{kind:"down",cause:i};if(t.kind==="failing"&&s-t.failedAtMs<=e)return{kind:"down",cause:t.cause};if(t.kind==="silent"&&this.#c>=Math.min(this.#n.lagMs,ja))return{kind:"timed-out",afterMs:Math.round(o+this.#c)};if(this.#s===void 0)return;let[a,l]=[this.#s.vote,s-this.#s.atMs];return a.kind!=="quarantined"?l<=e?a:void 0:l<a.leftMs?{...a,leftMs:Math.ceil(a.leftMs-l)}:void 0}isBusyAheadOf(e){return this.#n.isQueuedInBurst(e)&&!this.isStalled}isStalledFor(e){let{world:t,timeoutMs:r}=this.#t,o=this.#d.get(e)??Number.POSITIVE_INFINITY;return this.isStalled||t.monotonicMs()-o>=r+ja}mayAnswer(e){let[t,{world:r,failsFast:o}]=[this.#e,this.#t];if(t.isClosed?.()===!0)return!1;if(!o||!this.#u)return!0;if(e===void 0||!this.isReconnecting||r.monotonicMs()-e>=db)return!1;let s=t.lastFailedProbeAtMs?.();return s!==void 0&&s<e}takeRetry(){return this.#r!==void 0||this.#t.world.monotonicMs()<this.#l?!1:(this.#h(),!0)}onCall(e){let{world:t,sharedTimer:r,timeoutMs:o}=this.#t;this.#n.onCall(e),!(this.#r!==void 0||r.isClosing)&&(this.#r=e,this.dueAtMs=t.monotonicMs()+o,r.add(this))}onReply(e,t){let r=this.#t.world.monotonicMs(),o=e===this.#r,s=t!==void 0&&!bi(t);this.#n.onReply(e,s,r),this.#o.kind==="silent"&&(this.#a=r),this.#o=s?Gm(this.#o,t,r):$m(this.#o,o),o&&this.#f()}onSlotCall(e){this.#d.has(e)||this.#d.set(e,this.#t.world.monotonicMs())}onSlotReply(e){this.#d.delete(e)}onVote(e){this.#i=e.kind==="down"&&bi(e.cause),this.#i||(this.#s=rn(e)?{vote:e,atMs:this.#t.world.monotonicMs()}:void 0),rn(e)&&this.#h()}onReconnect(){this.#f(),this.#o=es,this.#n.onReconnect()}onDue(){let e=this.#t.world.monotonicMs();this.#r=void 0,this.#o=Hm(this.#o,e),this.#a=e,this.#l=e-this.#t.timeoutMs+jm}get#c(){return this.#o.kind==="silent"?this.#t.world.monotonicMs()-this.#o.silentSinceMs:0}get#u(){return this.#e.connectionError?.()!==void 0}get#m(){return this.#t.world.monotonicMs()-(this.dueAtMs-this.#t.timeoutMs)}#f(){this.#r=void 0,this.#t.sharedTimer.delete(this)}#h(){this.#l=this.#t.world.monotonicMs()+jm}};function Ym({protectedTtlMs:n,servers:e}){let t=e.length>1?e.map(r=>r.replace(/[\s,]/g,"_")).sort():[];return[n,...t].join(",")}function Xm(n,e,t){let[[r,...o],[s,...i]]=[e.split(","),t.split(",")];r!==s?Da(n,`a maxTtlMs of ${s} instead of ${r} (without the option, it counts as 10000)`,"the same maxTtlMs"):ub(o,i)&&Da(n,`the servers ${i.join(", ")} instead of ${o.join(", ")}`,"the same servers")}function ub(n,e){if(n.length===0||e.length===0)return!1;let t=n.filter(r=>e.includes(r)).length;return n.length!==e.length||t>0&&t<n.length}var mb=3,fb=32,rs=class{instance;health;#e;#t;#n=new AbortController;#r=this.#n.signal;#o;#s;#i;#a;#l;#d;#c;#u;#m=()=>this.#b(!1);#f=[];#h=0;#k=!1;#y=0;#p;#g=!1;#S=()=>{this.#r.aborted||(this.#p.reset(),this.health.onReconnect(),this.#s.onReconnect(this.#l===void 0?[this.#o]:void 0),this.#i.flush(),this.#e.onReconnect?.(this.#t))};constructor(e,t){let r=Um(e);this.instance=r,this.#e=t,this.#t=t.instanceIndex??0;let{scripts:o,restartPolicy:s,world:i,layout:a,limits:l=ir}=t;this.health=new ns(r,t),this.#p=new zo(i,this.health),this.#s=new Go(r,{script:o.check,tags:t.tags,layoutArgs:Ha(a),restartPolicy:s,setup:t.setup,world:i,signal:this.#r,maxProbedRecords:l.probedRecords,allRecordKeys:()=>this.#l?.allRecordKeys(t.slots),onChecked:(d,c)=>this.#w(d,c)}),this.#i=new Jo(i,d=>this.send(d,()=>{})),this.#a=new Zo(r,i,t),this.#o=vi(t.prefix),this.#d=t.endOfTick??new wt,this.#c=t.endOfTurn??new wt(d=>t.world.defer(d)),this.#u=t.merger??new xn,r.isCluster===!0&&this.#R(),r.onReconnect?.(this.#S)}send(e,t,r){let o=this.#p.bytes>0||this.#f.length>0||this.#k;if(this.#f.length===0&&(this.#h=this.#e.world.monotonicMs()),!o&&this.#g&&this.#l===void 0){this.#C([{request:e,listener:t,owner:r}],!0);return}this.#f.length===0&&(o&&this.#g?this.#c:this.#d).add(this.#m),this.#f.push({request:e,listener:t,owner:r})}flush(){this.#b(!0)}#b(e){let t=this.#f;t.length!==0&&(this.#f=[],this.#k=t.length>1,this.#k?this.#T(t,e):this.#C(t,e))}probeWhileReconnecting(){this.#a.onWait()}get isUsed(){return this.#s.isUsed}get isSharded(){return this.#l!==void 0}async subscribe(e,t,r){try{return this.instance.isClosed?.()===!0?void 0:await this.instance.subscribe?.(e,t,r,this.#e.world)}catch{return}}restartRecordKeyFor(e){return this.#l===void 0?this.#o:this.#l.recordKeyInSlotOf(e)}async close(){this.#i.close(),this.#a.close(),this.#n.abort(new Error("the locks are closed")),await Promise.all([this.instance.close?.(),this.instance.withdrawRequests?.(this.#r.reason,this.#e.world)])}#w(e,t){let{evictionPolicy:r,availableDetections:o,id:s,graceLeftMs:i,otherSetup:a}=t;a!==""&&Xm(this.#e.prefix,this.#e.setup,a),fu(this.instance,this.#e.restartPolicy),r!==""&&uu(this.instance.name,r),o==="none"&&this.#e.restartPolicy.mode==="record"&&mu(this.instance.name,s!==""),i>0&&this.#e.onGracePeriod?.(e,i)}#R(){this.#l??=new tn(this.#e.prefix,this.#e.keyPrefix)}#v({script:e}){return this.#e.callPrefixes(this.#s.detection)[e]}#T(e,t=!1){let{requestsInCall:r}=this.#e.limits??ir;for(let o of hb(e,this.#l)){let a=o.length===e.length&&this.#p.bytes===0&&this.#g&&o.length>=fb?Math.min(Math.ceil(o.length/2),r):r,l=this.#v(o[0].request).isUnbatched===!0?1:a;for(let d=0;d<o.length;d+=l)this.#C(o.slice(d,d+l),t)}}#C(e,t=!1){this.#a.onRequest();let r=this.#p.add(e);if(r===void 0){Ge(()=>this.#I(e,new Error("stalled: too many requests are waiting for a reply")));return}let o={batch:e,backlogEntry:r,requestedAtMs:this.#h,isInsideSendCall:t,restartCheckRetries:0};this.health.onCall(o),this.#M(o)}#M(e){let{batch:t}=e,{request:r}=t[0],o=this.#v(r),s=this.#x(r,o);o.needsCheck===!0&&this.#s.beforeCall(s,r.script==="peek"),this.isSharded&&o.needsCheck===!0&&this.health.onSlotCall(s);let{keys:i,args:a,tag:l}=this.#_(t.length===1?r:this.#u.merge(t),o,s);this.#y=l;let d={script:this.#e.scripts[r.script],keys:i,args:a,tag:l,signal:this.#r,onDiskWithinMs:o.onDiskWithinMs},c=m=>{e.isInsideSendCall?Ge(()=>c(m)):this.#A(e,s,m)},u=Wo(this.instance,d,c);o.onDiskWithinMs===void 0&&(this.#g=u),e.isInsideSendCall=!1}#x({firstKey:e,keys:t},r){if(this.#l===void 0)return e??this.#o;let o=t[0]??"";return r.firstKey==="any"?o:e??this.#l.recordKeyInSlotOf(o)}#_(e,t,r){let{tags:o}=this.#e;if(this.#l!==void 0)return $a(e,t,r,o.next());let s=e.cachedUnbatchedCall;return s?.callPrefix===t&&s.tag>this.#y?s:e.cachedUnbatchedCall=$a(e,t,r,o.next())}#A(e,t,r){let o=this.#v(e.batch[0].request);if(this.isSharded&&!g(r)&&this.health.onSlotReply(t),g(r))Nl(r),Km(r,Object.values(this.#e.scripts),this.#e.prefix),qr(r)&&this.instance.leaveReplica?.(this.#e.world.monotonicMs()),t===this.#o&&Kl(r)?this.#P(e):this.#E(e,r);else if(o.needsCheck===!0&&!this.#s.isTrustedReply(t,r)){for(let s of e.batch)s.hasDiscardedReply=!0;e.restartCheckRetries++<mb?this.#L(e,t):this.#E(e,new Error("the server's identity changes with every request"))}else this.#E(e,r)}async#L(e,t){let r=await this.#s.check(t);r===void 0?this.#M(e):this.#A(e,t,r)}#P(e){this.#R(),this.#O(e,void 0),this.#T(e.batch)}#E(e,t){this.#O(e,g(t)?t:void 0),this.#I(e.batch,t)}#O(e,t){this.#p.remove(e.backlogEntry,t===void 0),this.health.onReply(e,t)}#I(e,t){if(t===e.length){for(let o=0;o<e.length;o++){let s=e[o];this.#N(s,zm(s))}return}let r=g(t)?void 0:Yl(t,e.map(zm));for(let[o,s]of e.entries()){let{request:i,listener:a,owner:l}=s,d=r?.[o]??(g(t)?t:[t]);g(d)&&this.#i.add(i);let c=i.fallback?.(d);c!==void 0?this.send(c,a,l):this.#N(s,d)}}#N({listener:e,owner:t,hasDiscardedReply:r},o){if(e(o,this.#t),t===void 0)return;(r?!oe(o,"held"):pb(o))&&t.onPossibleGrant(this.#t,o)}};function hb(n,e){let t=new Map;for(let r of n){let{script:o,keys:s}=r.request,i=e===void 0?o:`${o} ${e.slotOf(s[0]??"")}`,a=t.get(i);a===void 0?t.set(i,[r]):a.push(r)}return t.values()}function pb(n){return oe(n,"extended")||Re(n).kind==="granted"}function zm({request:n}){return n.expectedAnswer??1}var Ya=class{value;previous;next;constructor(e,t){this.value=e,this.previous=t}},Z=class{size=0;#e;#t;get first(){return this.#e?.value}get last(){return this.#t?.value}add(e){let t=this.#t,r=new Ya(e,t);return t!==void 0?t.next=r:this.#e=r,this.#t=r,this.size++,r}remove(e){let{previous:t,next:r}=e;t!==void 0?t.next=r:this.#e=r,r!==void 0?r.previous=t:this.#t=t,e.previous=e.next=void 0,this.size--}toArray(){let e=[];for(let t=this.#t;t!==void 0;t=t.previous)e.push(t.value);return e.reverse()}};var ar=class{#e=new ss;#t=new WeakMap;#n=new os(this,void 0,[]);#r=!1;#o=()=>new Error("the locks are closed");get isClosed(){return this.#r}get hasWaitingCalls(){return this.#e.size>0}createClosedError(e){return this.#o(e)}throwIfClosed(e=[]){if(this.#r)throw this.#o(e)}forSignal(e,t){return e===void 0&&t===void 0?this.#n:new os(this,e,t??[])}close(e=this.#o){this.#r=!0,this.#o=e,this.interrupt()}interrupt(){this.#e.callAll()}listen(e,t){let r=this.#e.add(t),o=e===void 0?void 0:this.#s(e,t);return()=>{r(),o?.()}}#s(e,t){let r=this.#t.get(e);if(r===void 0){let o=new ss;e.addEventListener("abort",()=>o.callAll(),{once:!0}),this.#t.set(e,o),r=o}return r.add(t)}},os=class{#e;#t;#n;constructor(e,t,r){this.#e=e,this.#t=t,this.#n=r}get isCancelled(){return this.#e.isClosed||this.#t?.aborted===!0}throwIfCancelled(){this.#t?.throwIfAborted(),this.#e.throwIfClosed(this.#n)}onCancel(e){return this.#e.listen(this.#t,e)}},ss=class{#e=new Z;get size(){return this.#e.size}add(e){let t=this.#e,r=t.add(e);return()=>{t?.remove(r),t=void 0}}callAll(){let e=this.#e.toArray();this.#e=new Z;for(let t of e)t()}};var yb={keepsAlive:!0},lr=1,gb=20,kb=1,is=class{isClosing=!1;#e;#t=new Z;#n;#r=Number.POSITIVE_INFINITY;constructor(e){this.#e=e}get hasOperations(){return this.#t.size>0}add(e){e.timerLink??=this.#t.add(e),e.dueAtMs<this.#r&&this.#o(e.dueAtMs)}delete(e){e.timerLink!==void 0&&(this.#t.remove(e.timerLink),e.timerLink=void 0)}cancelAll(){for(let e of this.#t.toArray())e.cancel?.()}fireAll(){this.isClosing=!0;let e=this.#t.toArray();for(let t of e)this.delete(t);for(let t of e)t.onDue()}stopIfIdle(){this.#t.size>0||(this.#n?.cancel(),this.#n=void 0,this.#r=Number.POSITIVE_INFINITY)}#o(e){let t=this.#e.monotonicMs();this.#n?.cancel(),this.#r=Math.min(e,t+gb),this.#n=this.#e.setTimer(()=>this.#s(),Math.max(0,this.#r-t),yb)}#s(){this.#n=void 0;let e=this.#e.monotonicMs()>this.#r+kb;this.#r=Number.NEGATIVE_INFINITY,e?this.#e.defer(()=>this.#i()):this.#i()}#i(){try{this.#a(this.#e.monotonicMs()+lr)}finally{this.#l()}}#a(e){for(let t of this.#t.toArray())t.dueAtMs>e||t.timerLink===void 0||(this.delete(t),t.onDue())}#l(){let e=Number.POSITIVE_INFINITY;for(let{dueAtMs:t}of this.#t.toArray())e=Math.min(e,t);this.#r=Number.POSITIVE_INFINITY,e<Number.POSITIVE_INFINITY&&this.#o(e)}};var bb=250,dr=class{#e;#t;#n;#r=new Z;#o=0;#s;constructor(e,t,r){this.#e=e,this.#t=t,this.#n=r}get isFull(){return this.#o>=this.#t||this.#r.size>0}enter(){this.#o++}leave(){for(this.#o--;this.#o<this.#t&&this.#r.size>0;)this.#r.first?.()}whenEntered(e,t=Number.POSITIVE_INFINITY){return this.isFull&&!e.isCancelled?T(this.#e,t,e,this):(this.enter(),Promise.resolve())}onWake(e){let t=this.#r.add(e);return this.#s??=this.#i(),()=>{this.#r.remove(t),this.enter(),!(this.#r.size>0)&&(this.#s?.cancel(),this.#s=void 0)}}#i(){return this.#e.setTimer(()=>{if(!this.#n())this.#s=this.#i();else for(let e of this.#r.toArray())e()},bb)}};import{channel as wb}from"node:diagnostics_channel";var Rt=class{count=0;#e;#t;constructor(e,t){this.#e=wb(ta[e]),this.#t=t}get hasListeners(){return this.#t!==void 0||this.#e.hasSubscribers}report(e){if(this.count++,!this.hasListeners)return;let t=e();this.#e.publish(t);try{this.#t?.record(t)}catch(r){if(t.kind==="release")throw r;Zm("record",r)}}},as=class{hasSpans;rounds;grants;refusals;extensions;losses;releases;#e;constructor(e){this.hasSpans=e!==void 0,this.#e=e,this.rounds=new Rt("round",e),this.grants=new Rt("grant",e),this.refusals=new Rt("refusal",e),this.extensions=new Rt("extension",e),this.losses=new Rt("loss",e),this.releases=new Rt("release",e)}counters(e){return{rounds:this.rounds.count,grants:this.grants.count,refusals:this.refusals.count,extensions:this.extensions.count,losses:this.losses.count,releases:this.releases.count,held:e}}span(e,t){return this.#e===void 0?t():Rb(this.#e,e,t)}};async function Rb(n,e,t){let r,o=()=>r??=t();try{await n.span(e,o)}catch(s){await o(),Zm("span",s)}return o()}function Zm(n,e){W("TIDELOCK_TELEMETRY",`Your telemetry.${n} threw, so some lock telemetry is missing. The locks aren't affected.`,We(e).stack)}var ls=class{#e;#t;#n;#r;#o;#s=[];#i=-1;constructor(e,{quorum:t,endOfTurn:r,hasSpares:o}){this.#e=e,this.#t=t,this.#n=r,this.#r=[...e.keys()],this.#o=o&&t.votes<e.length}selectFor(e){return this.#o?((this.#i!==this.#n.tickCount||!this.#n.hasCallbacks)&&(this.#s=this.#a(Jm(e)%this.#e.length)),this.#i=this.#n.tickCount,this.#s):this.#r}selectForQueue(e){return this.#o?this.#a(Jm(e)%this.#e.length):this.#r}#a(e){let{votes:t}=this.#t,r=[],o=0;for(let s=0;s<this.#e.length;s++){let i=(e+s)%this.#e.length,{health:a}=this.#e[i];a.isPreferred?o<t&&(o++,r.push(i)):a.takeRetry()&&r.push(i)}return o<t?this.#r:r}};function Jm(n){let e=0;for(let t=0;t<n.length;t++)e=e*31+n.charCodeAt(t)|0;return e>>>0}var vb=16;function ef(n,e,t,r){let o=bd(e),s=hi(n.length,e.tolerate,e.quorum);xb(n),o.waitForDisk&&Cb(n);let i=Eb(o,t),a=Bu(o,{...i,isAlone:n.length===1}),l=new wt,d=new is(o.world),c=new xn,u=new wt(ue=>o.world.defer(ue)),{spareAfterMs:m}=o,f=Sb(o,r.layout,a),p=Ga(f,"PUBLISH"),k=Ga(f,"SPUBLISH"),R=Ym({...o,servers:n.map(({name:ue})=>ue)}),U=new Ar(o.world,o.processLabel),te=new Bo(U.clientId),Mt=n.map((ue,fi)=>new rs(ue,{scripts:i.scripts,tags:te,limits:i.limits,slots:i.slots,keyPrefix:i.keyPrefix,restartPolicy:a,setup:R,...r,callPrefixes:ue.isCluster===!0?k:p,prefix:o.prefix,world:o.world,sharedTimer:d,timeoutMs:O(o,o.ttlMs),spareAfterMs:m,failsFast:i.failsFast,instanceIndex:fi,endOfTick:l,endOfTurn:u,merger:c})),_t=()=>Mt.filter(({health:ue})=>ue.isStalled).length>s.mayBeSilent;return{settings:o,quorum:s,batchers:Mt,hasCluster:n.some(({isCluster:ue})=>ue===!0),allInstances:[...Mt.keys()],instanceSelector:new ls(Mt,{quorum:s,endOfTurn:u,hasSpares:m>0}),endOfTick:l,endOfTurn:u,cancellations:new ar,renewalCancellations:new ar,sharedTimer:d,throttle:new dr(o.world,i.limits.rounds,_t),inspections:new dr(o.world,vb,_t),values:U,tokenHints:new Xo(o.world),reporter:new as(o.telemetry),safeguards:i,restartPolicy:a}}function Sb(n,e,t){let{counterIdleMs:r,tombstoneMs:o,waitForDisk:s,maxTtlMs:i}=n,a=s?O(n,i):void 0;return{layout:e,restartPolicy:t,counterIdleMs:r,tombstoneMs:o,diskTimeoutMs:a}}function Eb({protectedTtlMs:n},e){return{...{validity:!0,drift:!0,releaseOnAll:!0,reasserts:!0,failsFast:!0},overlapMs:Du,protectedTtlMs:n,scripts:Yo(),limits:ir,...e}}function Ze({batchers:n}){for(let e of n)e.flush()}function j({batchers:n,quorum:e}){return n.filter(({instance:t})=>t.isClosed?.()===!0).length>e.mayBeSilent}function vt({batchers:n,quorum:e}){let t=0;for(let r=0;r<n.length;r++)n[r].health.isReconnecting&&t++;return t>e.mayBeSilent}function ds({batchers:n},e){return n.map(({instance:t},r)=>e[r]?.kind==="down"?e[r]:t.isClosed?.()===!0?{instance:t.name,kind:"down",cause:new Error("the Redis client is closed")}:{instance:t.name,kind:"unanswered"})}function Cb(n){for(let{name:e,evaluateOnDisk:t}of n)if(t===void 0)throw new TypeError(`${e} does not support waitForDisk, which requires an Engine or a non-cluster ioredis, node-redis or Bun client`)}function xb(n){let e=new Set;for(let{name:t}of n){if(typeof t!="string"||t==="")throw new TypeError("an instance needs a name");if(e.has(t))throw new RangeError(`the server ${t} is listed twice: pass one client for each Redis server`);e.add(t)}}var be=[],Tb={kind:"spare"},za=[{kind:"decide"}],nf={kind:"asked"},rf={kind:"raising"},Za={kind:"confirmed"},Mb={kind:"surplus"};function of(n,e=[]){let t=new Array(n.instances).fill(nf);for(let r of e)t[r]=Tb;return{rule:n,phase:"voting",token:0,instanceStates:t,hasExceededBudget:!1}}function us(n,e){switch(e.kind){case"vote":return _b(n,e.instance,e.vote,e.elapsedMs);case"raise-vote":return Ab(n,e.instance,e.vote,e.elapsedMs);case"time-out":return Lb(n,e.afterMs,e.elapsedMs);case"ask-spares":return Xa(n)?Ja(n):[n,be];case"cancel":return Xa(n)?fs(n,!1):[n,be];case"over":return[n.phase==="won"?af(n,"lost"):n,be]}}function Tn(n){return hs(n.instanceStates,({kind:e})=>e==="against"||e==="spare")}function ms(n){return hs(n.instanceStates,({kind:e})=>e!=="spare")}function Mn(n){return n.kind==="against"&&n.vote.kind==="held"}function _b(n,e,t,r){let o=n.instanceStates[e];if(!Nb(o))return[n,n.phase==="lost"&&t.kind==="granted"?tf(n,e):be];if(t.kind!=="granted")return Kt(Ht(n,e,{kind:"against",vote:t}),r);switch(n.phase){case"voting":return Kt(Ht(n,e,t),r);case"raising":case"won":return Ob(n,e,t.token,r);case"lost":return[Ht(n,e,{kind:"against",vote:t}),tf(n,e)]}}function Ob(n,e,t,r){if(t===n.token)return Kt(Ht(n,e,Za),r);if(t>n.token)return Kt(Ht(n,e,Mb),r);let[o,s]=Kt(Ht(n,e,rf),r);return o.phase==="lost"?[o,s]:[o,[...s,{kind:"raise",instance:e,token:n.token}]]}function Ab(n,e,t,r){if(n.instanceStates[e]?.kind!=="raising")return[n,be];let o=t.kind==="granted"?Za:{kind:"against",vote:t};return Kt(Ht(n,e,o),r)}function Lb(n,e,t){let r={kind:"against",vote:{kind:"timed-out",afterMs:e}},o=n.instanceStates.map(s=>s.kind==="asked"?r:s.kind==="raising"?{kind:"against",vote:r.vote,hasAnswered:!0}:s);return Kt(el(n,o),t)}function Kt(n,e){return Xa(n)?e>=n.rule.budgetMs?fs(n,!0):n.phase==="voting"?Pb(n):sf(n):[n,be]}function Pb(n){let{rule:e}=n,[t,r,o,s]=[0,0,0,0];for(let i of n.instanceStates)i.kind==="granted"?(t++,i.token>s&&(s=i.token)):i.kind==="asked"?r++:i.kind==="spare"&&o++;return E(e,t+r+o)?E(e,t)?Ib(n,s):r===0?Ja(n):[n,be]:fs(n,!1)}function Ib(n,e){let t=n.instanceStates.slice(),r=[];for(let l=0;l<t.length;l++){let d=t[l];d.kind==="granted"&&(t[l]=d.token===e?Za:rf,d.token<e&&r.push({kind:"raise",instance:l,token:e}))}let{rule:o,hasExceededBudget:s}=n,[i,a]=sf({rule:o,phase:"raising",token:e,instanceStates:t,hasExceededBudget:s});return[i,r.length===0?a:[...a,...r]]}function sf(n){let{rule:e}=n,t=cs(n,"confirmed");if(E(e,t))return[af(n,"won"),za];let r=t+cs(n,"raising")+cs(n,"asked");return E(e,r)?[n,be]:E(e,r+cs(n,"spare"))?Ja(n):fs(n,!1)}function Ja(n){let e=hs(n.instanceStates,({kind:r})=>r==="spare");if(e.length===0)return[n,be];let t=n.instanceStates.map(r=>r.kind==="spare"?nf:r);return[el(n,t),e.map(r=>({kind:"ask",instance:r}))]}function fs(n,e){let{rule:t,token:r,instanceStates:o}=n,{releaseOnLoss:s}=t,a=hs(n.instanceStates,l=>s==="all"&&l.kind!=="spare"||s==="granted"&&qb(l)).map(l=>({kind:"release",instance:l}));return[{rule:t,phase:"lost",token:r,instanceStates:o,hasExceededBudget:e},[{kind:"decide"},...a]]}function tf(n,e){return n.rule.releaseOnLoss==="all"?[{kind:"release",instance:e}]:be}function Nb(n){return n.kind==="against"?n.vote.kind==="timed-out"&&n.hasAnswered!==!0:n.kind==="asked"}function Xa(n){return n.phase==="voting"||n.phase==="raising"}function qb(n){return n.kind!=="spare"&&n.kind!=="asked"&&n.kind!=="against"}function cs(n,e){let t=0;for(let r of n.instanceStates)r.kind===e&&t++;return t}function hs(n,e){let t=[];for(let r=0;r<n.length;r++)e(n[r])&&t.push(r);return t}function Ht(n,e,t){let r=n.instanceStates.slice();return r[e]=t,el(n,r)}function el({rule:n,phase:e,token:t,hasExceededBudget:r},o){return{rule:n,phase:e,token:t,instanceStates:o,hasExceededBudget:r}}function af({rule:n,token:e,instanceStates:t,hasExceededBudget:r},o){return{rule:n,phase:o,token:e,instanceStates:t,hasExceededBudget:r}}function cr({safeguards:n,settings:e},t){return n.drift?sn(t,e.clockRateBound):0}var ps=class n{budgetMs;tookMs=0;#e;#t;#n;#r=[];#o=0;#s=!1;#i;constructor(e,t){let{request:r,minValidityMs:o}=t,{ttlMs:s,isAcquisition:i}=r,{validity:a,protectedTtlMs:l}=e.safeguards;this.#e=e,this.#t=t,this.#n={since:J(e.settings.world),ttlMs:s,driftMs:cr(e,s)};let d=s-this.#n.driftMs-Math.max(o,1),c=i&&s>l?Math.min(d,l/2):d;this.budgetMs=a?c:Number.POSITIVE_INFINITY}get claim(){return this.#t.request.claim}get lease(){return this.#n}get elapsedMs(){return fe(this.#n.since,J(this.#e.settings.world))}get phase(){return this.#i!==void 0?this.#i.phase:E(this.#e.quorum,this.#r.length)?this.#s?"lost":"won":"voting"}get token(){return this.#i?.token??(this.phase==="voting"?0:this.#o)}get roundIfStarted(){return this.#i}get isUnanimous(){return this.#i===void 0&&this.#r.length===this.#t.instancesToAsk.length}get round(){return this.#i??=this.#a(),this.#i}countVote(e,t){let r=this.#r;if(t.kind==="granted"&&(r.length===0||t.token===this.#o&&!r.includes(e))&&this.#i===void 0&&!this.#s){let s=this.phase==="voting"&&E(this.#e.quorum,r.length+1);if(s&&(this.tookMs=this.elapsedMs),!s||this.tookMs<this.budgetMs)return this.#o=t.token,r.push(e),s?za:be}return this.step({kind:"vote",instance:e,vote:t,elapsedMs:this.elapsedMs})}countTokenRaiseVote(e,t){return this.step({kind:"raise-vote",instance:e,vote:t,elapsedMs:this.elapsedMs})}step(e){let[t,r]=us(this.round,e);return this.#i=t,r[0]?.kind==="decide"&&(this.tookMs=this.elapsedMs),r}onLockReleased(){this.#s=!0,this.#i!==void 0&&this.step({kind:"over"})}acceptHandOver(e,t){let{instanceStates:r}=this.round,o=[...e].filter(([,{value:u,token:m,slot:f}])=>u===this.claim.value&&f===t?.slot&&m>0),s=o.filter(([,{token:u}])=>u===o[0]?.[1].token);if(!r.every(u=>u.kind==="spare"||Mn(u)))return;let i={...this.#t.request,claim:{...this.claim,...t}},a=new n(this.#e,{...this.#t,request:i,instancesToAsk:ms(this.round)}),{lease:l}=a,d=Math.min(...s.map(([,u])=>u.waitedMs)),c=yd(this.#n.since,d,l.since,this.#e.settings.clockRateBound);a.#n={...l,since:c};for(let[u,{token:m}]of s)a.countVote(u,{kind:"granted",token:m});if(a.phase==="won"){for(let[u,m]of r.entries())m.kind==="against"&&!a.#r.includes(u)&&a.countVote(u,m.vote);return a}}#a(){let{safeguards:e,quorum:t}=this.#e,{instances:r,votes:o}=t,s=e.releaseOnAll?"all":"granted",i=this.#t.request.isAcquisition?s:"nothing",a=of({instances:r,votes:o,budgetMs:this.budgetMs,releaseOnLoss:i},this.#l()),l={kind:"granted",token:this.#o};for(let d of this.#r)[a]=us(a,{kind:"vote",instance:d,vote:l,elapsedMs:0});return this.#s?us(a,{kind:"over"})[0]:a}#l(){let e=[];for(let t=0;t<this.#e.quorum.instances;t++)this.#t.instancesToAsk.includes(t)||e.push(t);return e}};function Je(n){return typeof n=="number"?n:Array.isArray(n)&&n[0]==="released"?Number(n[1]):void 0}function lf(n,e,t){let r=Je(e);if(r!==void 0)return{instance:n,kind:r===t?"released":"gone"};if(g(e))return{instance:n,kind:"down",cause:e};let o=Array.isArray(e)?C(e[1]):void 0;return{instance:n,kind:"down",cause:new Error(o??"unexpected answer")}}function df(n){return Array.isArray(n)&&n[0]==="released"?Number(n[2]??0):0}var ys=class{wasAcquireResent=!1;undoRequest;#e;#t;#n;#r=[];#o=[];#s;constructor(e,t,r,o){this.undoRequest=o,this.#e=e,this.#t=t,this.#n=r}get isAnsweredByQuorum(){let{instances:e,votes:t}=this.#e.quorum;return e-this.#r.filter(r=>r!==void 0).length>=t}onWake(e){return this.#s=e,()=>{this.#s=void 0}}send(e,t,r){this.#r[e]=this.#e.settings.world.monotonicMs(),this.#e.batchers[e]?.send(t,o=>{this.#r[e]=void 0;let s=this.#i(e);this.#a(o,s)&&this.releaseUnusedGrant(e),this.#s!==void 0&&this.isAnsweredByQuorum&&this.#s(),r?.(o,e)})}#i(e){let t=this.#o[e];return t===void 0?!1:(this.#e.sharedTimer.delete(t),this.#o[e]=void 0,!0)}#a(e,t){if(!t&&!this.wasAcquireResent)return!1;let r=Je(e);return r===void 0?t:this.wasAcquireResent&&r>0}releaseUnusedGrant(e){this.send(e,this.undoRequest??L(this.#t,"nobody",this.#n))}releaseLateGrant(e){if(this.#o[e]!==void 0)return;let t=this.#r[e];if(t===void 0){this.releaseUnusedGrant(e);return}let r={dueAtMs:t+O(this.#e.settings,this.#n),onDue:()=>{this.#o[e]=void 0,this.releaseUnusedGrant(e)}};this.#o[e]=r,this.#e.sharedTimer.add(r)}};var cf=3,le=class n{claim;ballot;#e;#t;dueAtMs=0;timerLink;lastAnswerMs=0;#n=0;#r=cf;#o;#s;#i;#a;#l;#d;#c=(e,t)=>{this.#t.onAnswer?.(e,t);let r=this.#t.request.isAcquisition?Re(e):Hr(e);r.kind==="held"&&(this.#d??=new Map).set(t,{...r,value:ld(e)}),this.#d!==void 0&&!rn(r)&&(this.lastAnswerMs=this.ballot.elapsedMs),this.#t.request.isAcquisition&&this.#g(t).onVote(r),this.#R(t,r,!1)};constructor(e,t,r=new ps(e,t)){this.#e=e,this.#t=t,this.claim=r.claim,this.ballot=r}static async runConfirmation(e,t){let r=new n(e,{request:t,minValidityMs:0,instancesToAsk:e.allInstances,cancellation:void 0,maxReplyWaitMs:V(e.settings)});return await r.run(),r}get lease(){return this.ballot.lease}get round(){return this.ballot.round}get tookMs(){return this.ballot.tookMs}get isWon(){return this.ballot.phase==="won"}get token(){return this.ballot.token}get askedInstances(){let{roundIfStarted:e}=this.ballot;return e===void 0?this.#t.instancesToAsk:ms(e)}get mayGrantLate(){return!this.ballot.isUnanimous}get pendingReleases(){return this.#s??=new ys(this.#e,this.claim,this.#t.request.ttlMs,this.#t.undo),this.#s}get hasRefusal(){return this.ballot.roundIfStarted?.instanceStates.some(({kind:e})=>e==="against")??!1}get rival(){let e=[...this.#d?.values()??[]].filter(({value:s})=>s!==void 0),t=({value:s})=>e.filter(i=>i.value===s).length,[r]=e.toSorted((s,i)=>t(i)-t(s));if(r?.value===void 0)return;let o=this.ballot.elapsedMs-this.tookMs;return zt(r.value,r.pttlMs<0?-1:Math.max(0,r.pttlMs-o))}get rivalValues(){return[...this.#d?.values()??[]].map(({value:e="",by:t})=>t===void 0?e:"")}get expectsAnswer(){return this.round.instanceStates.some(({kind:e},t)=>gs(e)&&this.#g(t).isResponsive)}onWake(e){return this.#a=e,()=>{this.#a=void 0}}get verdicts(){return this.#e.batchers.map(({instance:e},t)=>an(e,vd(this.round,t)))}run(){return new Promise(e=>this.start(e))}start(e){let{cancellation:t,instancesToAsk:r,request:o}=this.#t;this.#i=e,o.isAcquisition&&this.#e.throttle.enter();for(let i=0;i<r.length;i++)this.#u(r[i]);this.#l=t?.onCancel(()=>this.#m());let s=r.length<this.#e.quorum.instances;this.#x(this.lease.since.monotonicMs,s)}#u(e){this.#e.batchers[e]?.send(this.#t.request,this.#c,this)}acceptHandOver(...e){let t=this.#s===void 0?this.ballot.acceptHandOver(...e):void 0;return t&&new n(this.#e,{...this.#t,instancesToAsk:this.askedInstances},t)}cancel(){this.#t.request.isAcquisition&&this.#m()}#m(){this.#t.request.isAcquisition&&!this.#t.hasSuccessor?.()&&(this.pendingReleases.undoRequest??=L(this.claim,"waiters",this.#t.request.ttlMs)),this.#v(this.ballot.phase,this.ballot.step({kind:"cancel"})),this.#M()}onDue(){let{instanceStates:e,phase:t}=this.round;t==="lost"?this.#M():e.some(nl)?this.#f():this.#p()?this.#S():this.#h()}#f(){this.#v(this.ballot.phase,this.ballot.step({kind:"ask-spares"}))}#h(){let e=Math.round(this.ballot.elapsedMs);this.#v(this.ballot.phase,this.ballot.step({kind:"time-out",afterMs:e,elapsedMs:0}))}#k(){let e=()=>(this.round.phase==="voting"||this.round.phase==="raising")&&!this.expectsAnswer;e()&&this.round.instanceStates.some(nl)&&this.#f(),e()&&this.#y()&&this.#h()}#y(){let{phase:e,instanceStates:t}=this.round,r=o=>o.kind==="against"?e==="voting"&&(o.vote.kind==="held"||o.vote.kind==="lost"):o.kind!=="spare"&&!gs(o.kind);return this.ballot.elapsedMs>=(this.#t.patienceMs??0)&&E(this.#e.quorum,t.filter(r).length)}#p(){let{quorum:e,sharedTimer:t}=this.#e,{instanceStates:r}=this.round;if(this.#b()<lr||t.isClosing||Vb(r)||this.#y())return!1;let o=r.filter(({kind:s},i)=>gs(s)?this.#g(i).mayAnswer(this.lease.since.monotonicMs):s!=="against");return E(e,o.length)}#g(e){return this.#e.batchers[e].health}#S(){let{settings:e,sharedTimer:t}=this.#e;this.dueAtMs=e.world.monotonicMs()+Math.min(this.#_(),this.#b()),t.add(this),!(vt(this.#e)||this.#w())&&(++this.#n<this.#r||(this.#r*=2,this.pendingReleases.wasAcquireResent=!0,this.round.instanceStates.forEach(({kind:r},o)=>{r==="raising"?this.#T(o,this.round.token):r==="asked"&&this.#u(o)})))}#b(){let{request:e,maxReplyWaitMs:t}=this.#t,r=!e.isAcquisition&&this.#w()?Number.POSITIVE_INFINITY:t;return Math.min(r,this.ballot.budgetMs)-this.ballot.elapsedMs}#w(){return this.round.instanceStates.some(({kind:e},t)=>gs(e)&&this.#g(t).isBusyAheadOf(this.lease.since.monotonicMs))}reportRound(e,t){this.#e.reporter.rounds.report(()=>({kind:"round",resources:e,value:this.claim.value,attempt:t,outcome:this.isWon?"won":this.round.hasExceededBudget?"too-late":"refused",token:this.isWon?this.token:0,tookMs:this.tookMs,verdicts:this.verdicts}))}onLockReleased(){this.#t.undo!==void 0&&(this.pendingReleases.undoRequest=void 0),this.ballot.onLockReleased(),this.#t.onReleased?.()}decline(){let e=L(this.claim,"waiters",this.#t.request.ttlMs);for(let t of this.askedInstances)this.pendingReleases.send(t,e),this.#e.batchers[t]?.flush();this.onLockReleased()}#R(e,t,r){let{ballot:o}=this;(t.kind==="granted"||t.kind==="held")&&this.#e.tokenHints.recordToken(t.token),this.#v(o.phase,r?o.countTokenRaiseVote(e,t):o.countVote(e,t)),o.roundIfStarted!==void 0&&this.#k(),this.#a!==void 0&&!this.expectsAnswer&&this.#a(),this.#o?.delete(e)===!0&&(this.#o.size===0&&this.#e.sharedTimer.delete(this),t.kind!=="held"&&t.kind!=="granted"&&this.pendingReleases.releaseUnusedGrant(e))}onPossibleGrant(e,t){this.#t.onPossibleGrant?.(e),!(!this.#t.request.isAcquisition||this.ballot.phase!=="lost")&&rn(Re(t))&&this.pendingReleases.releaseLateGrant(e)}#v(e,t){let{sharedTimer:r,settings:o}=this.#e;for(let i=0;i<t.length;i++){let a=t[i];a.kind==="decide"?(r.delete(this),this.#l?.(),this.#t.request.isAcquisition&&this.#e.throttle.leave(),this.#i?.()):a.kind==="ask"?(this.#u(a.instance),this.#x(o.world.monotonicMs(),!1)):a.kind==="raise"?this.#T(a.instance,a.token):e!=="lost"?this.#C(a.instance):this.pendingReleases.releaseLateGrant(a.instance)}if(e!=="voting"||this.ballot.phase!=="raising")return;let s=this.round.instanceStates.some(nl);this.#x(o.world.monotonicMs(),s)}#T(e,t){this.#e.batchers[e]?.send(ed(this.claim,t),r=>this.#R(e,Re(r),!0))}#C(e){let{instanceStates:t}=this.round,r=t[e],o=this.#n<cf;if(!(o&&r!==void 0&&Mn(r))){if(!o||r?.kind!=="asked"||!t.some(Mn)){this.pendingReleases.releaseUnusedGrant(e);return}this.#o??=new Set,this.#o.add(e),this.#e.sharedTimer.add(this)}}#M(){if(this.#o!==void 0){this.#e.sharedTimer.delete(this);for(let e of this.#o)this.pendingReleases.releaseUnusedGrant(e);this.#o=void 0}}#x(e,t){let{settings:r,sharedTimer:o}=this.#e,s=this.#_();this.dueAtMs=e+(t?Math.min(r.spareAfterMs,s):s),o.add(this)}#_(){return O(this.#e.settings,this.#t.request.ttlMs)}};function Vb(n){return n.some(Mn)&&n.some(Fb)}function Fb({kind:n}){return n==="granted"||n==="confirmed"||n==="surplus"}function nl({kind:n}){return n==="spare"}function gs(n){return n==="asked"||n==="raising"}function ur(n,e){let t=e?.describeHolder(),o=t!==void 0||n.unavailableReason!=="queued"?n.waitedMs:Number.POSITIVE_INFINITY;return{holder:t,outage:mf(n,e)??Db(n,o)}}async function uf(n,e){if(mf(n,e)!==void 0)return ur(n,e);let{context:t,cancellation:r}=n,o=e?.describeHolder()??n.describeHolder(),s=n.keys[0],i=t.settings.world.monotonicMs(),{answers:a,failures:l}=await Di(t,{request:Kr(s),parse:Wi,cancellation:r,awaitsSlowReplies:!1});if(r.throwIfCancelled(),!E(t.quorum,a.length)){let u=t.batchers.map((m,f)=>{let{health:p}=m,k=p.isBusyAheadOf(i)||!p.isStalledFor(m.restartRecordKeyFor(s.lock));return l[f]?.kind==="timed-out"&&k?void 0:l[f]});return{holder:o,outage:ff(n,Zr(t,u))}}let[d]=Bi(a,t.quorum),c=o??(d&&zt(d.value,d.remainingMs));return c===void 0?ur(n,e):{holder:c,outage:void 0}}function mf(n,e){return e?.describeOutage?.()??n.describeOutage()}function Db(n,e){let{context:t,options:r,unavailableReason:o,verdicts:s}=n;if(o==="too-late")return;let i=t.batchers.map(({health:a},l)=>r.waitMs===0&&s[l]?.kind!=="unanswered"?s[l]:a.describeFailure(e)??s[l]);return ff(n,Zr(t,i))}function ff({context:n},e){return E(n.quorum,e.filter(gi).length)?void 0:e}var et={yieldsToOthers:()=>!1,setHolder:()=>{},leave:()=>{}},ks=class{#e=new Map;#t=0;#n=new Map;#r=new Map;get size(){return new Set([...this.#e.keys(),...this.#n.keys()]).size}tryTakeTurn(e){if(!(this.#e.size>0&&!this.#l(e))){if(this.#n.size>0)for(let t of e)this.#a(t);return this.#o(e,void 0)}}waitForTurn(e,t){let r=this.tryTakeTurn(e);return r!==void 0?Promise.resolve(r):new Promise(o=>{let s={resources:e,grantTurn:o,overtakenCount:0};for(let i of e){this.#r.delete(i);let a=this.#n.get(i);a===void 0?this.#n.set(i,new Set([s])):a.add(s)}t.then(()=>{this.#d(s),o(void 0)})})}findOpenGroup(e){let t=this.#r.get(e[0]),r=o=>this.#r.get(o)===t;return t?.resources.length===e.length&&e.every(r)?t:void 0}openGroup(e){for(let t of e.resources)this.#r.set(t,e)}closeGroup(e){for(let t of e.resources)this.#r.get(t)===e&&this.#r.delete(t)}#o(e,t){let r=new rl(this,e,t);for(let o=0;o<e.length;o++)this.#e.set(e[o],r);return r}verifyHolders(e){for(let t of e)this.#e.get(t)?.holder?.verify?.()}findBlocker(e){return e.map(t=>this.#e.get(t)?.holder).find(t=>t?.describeHolder()??t?.describeOutage?.())}endTurn(e,t){for(let r=0;r<e.length;r++)this.#e.delete(e[r]);if(this.#s(),this.#n.size!==0)for(let r of e)this.#i(r,t<1?void 0:t-1)}#s(){++this.#t<512+4*this.#e.size||(this.#t=0,this.#e=new Map(this.#e))}#i(e,t){if(!this.#e.has(e)){for(let r of this.#n.get(e)??[])if(this.#l(r.resources)){this.#a(e,r),this.#d(r),r.grantTurn(this.#o(r.resources,t));return}}}#a(e,t){let[r]=this.#n.get(e)??[];r===void 0||r===t||++r.overtakenCount<3||(this.#d(r),r.grantTurn(et))}#l(e){for(let t=0;t<e.length;t++)if(this.#e.has(e[t]))return!1;return!0}countWaiting(e){if(this.#n.size===0)return 0;let t=0;for(let r of e)t=Math.max(t,this.#n.get(r)?.size??0);return t}#d(e){for(let t of e.resources){let r=this.#n.get(t);r?.delete(e),r?.size===0&&this.#n.delete(t)}}},rl=class{holder;#e;#t;#n;#r=!1;constructor(e,t,r){this.#e=e,this.#t=t,this.#n=r}yieldsToOthers(){return!this.#r&&this.#o()<=0}setHolder(e){this.holder=e}leave(){this.#r||(this.#r=!0,this.holder=void 0,this.#e.endTurn(this.#t,this.#o()))}#o(){return this.#n??this.#e.countWaiting(this.#t)}};function bs(n,e,t){if(typeof n=="function"){let o=n(e);return o>0?o:0}let r=(n.baseMs??5)*2**Math.min(e-1,30);return t()*Math.min(n.capMs??1e3,r)}var Y=1e3;var ws=class{wakeFlag=new Do;#e;#t;#n;#r;#o;#s="";constructor(e,t){this.#e=e,this.#t=t}get queueEntry(){return this.#r?.isConfirmedByQuorum===!0&&(this.#n??=this.#t.queue?.createEntry(this.wakeFlag.set)),this.#n}get isSubscribedToReleases(){return(this.#o??this.#r)?.isConfirmedByQuorum===!0}reuseSubscription(){let{releaseFeed:e}=this.#e,{queue:t,channels:r}=this.#t;!e.isActive||(this.#r??this.#o)!==void 0||(t!==void 0?e.isOpen(t.inbox)&&this.#i(t):r.every(o=>e.isOpen(o))&&this.#a())}async subscribeToReleases(e){let{queue:t,ttlMs:r}=this.#t,o=e.some(a=>a.kind==="held"&&(a.by!==void 0||a.ignoresQueue)),s=[t!==void 0&&this.#r===void 0&&this.#i(t),(t===void 0||o)&&this.#o===void 0&&this.#a()].filter(a=>a!==!1);if(s.length===0)return!1;let i=[...e.keys()].filter(a=>e[a]?.kind==="held");return await Promise.all(s.map(a=>a.ready(r,i))),s.some(({isConfirmedByQuorum:a})=>a)}close(e){this.#n?.leave(e),this.#r?.close(),this.#o?.close()}#i({inbox:e,onOrphanedGrant:t}){let o={onMessage:(s,i)=>this.#n===void 0?t(s,i):this.#n.onMessage(s,i),onMissedMessages:this.wakeFlag.set};return this.#r=this.#e.releaseFeed.subscribe([e],o,t),this.#r}#a(){let e=t=>{t!==this.#s&&this.wakeFlag.set(),this.#s=t};return this.#o=this.#e.releaseFeed.subscribe(this.#t.channels,{onMessage:e,onMissedMessages:this.wakeFlag.set}),this.#o}};var Bb=100,Wb=100,de=class{channels;caller;context;waiter;localQueueNames;keepsTurnWhileHeld=!0;retryDelayMs;isOutOfTime=!1;#e;#t=!1;constructor(e,{queue:t,otherChannels:r=[],turn:o}={}){let{services:s,keys:i,options:a}=e;this.caller=e,this.context=e.context,this.channels=[...i.map(({channel:l})=>l),...r],this.localQueueNames=i.map(({resource:l})=>l),this.waiter=new ws(s,{ttlMs:a.ttlMs,channels:this.channels,queue:t}),this.setTurn(o??(a.waitMs===0?et:void 0))}get turn(){return this.#e??et}awaitTurn(){return this.#e!==void 0?!0:(this.setTurn(this.caller.services.localQueue.tryTakeTurn(this.localQueueNames)),this.#e===void 0?this.#r():this.#o())}createRound(e,t){let r={hasSuccessor:()=>this.#n(),...t},{wakeFlag:o,queueEntry:s}=this.waiter;if(o.clear(),s!==void 0)return s.createRound(this.claimOf(e),r);let i=this.buildRequest(e),{instancesToAsk:a=this.context.instanceSelector.selectFor(this.caller.keys[0].lock)}=i;return new le(this.context,{...r,...i,instancesToAsk:a})}onRefused(e){let t=e.flatMap(r=>r.kind==="held"&&r.by==="readers"?[r.pttlMs]:[]);t.length===0||this.caller.options.waitMs===0||(this.#t=!0,this.#i(Math.min(Math.max(...t),Y)+Wb))}async awaitRetry(){let{caller:e}=this;return e.mustRepeatSplitVote?(await e.sleep(e.backoffMs()),!0):(this.#e!==void 0&&e.remainingWaitMs()>0&&await this.#s(),e.remainingWaitMs()>0?!0:this.isOutOfTime||j(this.context)?!1:(this.isOutOfTime=!0,this.waiter.queueEntry?.withdraw(e,this.waiter.wakeFlag)??!1))}takeHandedOverLock(){let e=this.waiter.queueEntry?.takeHandedOverLock();return e!==void 0&&this.caller.recordRound(e),e}findBlocker(){let{caller:e,context:t}=this;return(e.options.waitMs>0&&this.needsHolderQuery&&!j(t)?uf:ur)(e,this.findLocalBlocker())}onFinished(e){this.waiter.close(e!==void 0),this.cleanUp(e!==void 0),(e===void 0||!this.keepsTurnWhileHeld)&&this.turn.leave()}get needsHolderQuery(){return this.context.batchers.some(({isSharded:e})=>e)}findLocalBlocker(){return this.#e===void 0?this.caller.services.localQueue.findBlocker(this.localQueueNames):void 0}get maxRetryDelayMs(){return Y}claimOf(e){return{resources:this.caller.keys,value:e}}buildRequest(e){return{request:Fr(this.claimOf(e),this.caller.options.ttlMs,this.context.tokenHints.highest)}}cleanUp(e){this.#t&&!e&&this.#i(0)}setTurn(e){this.#e=e,e?.setHolder(this.caller)}async waitInProcess(e,t,r=Number.POSITIVE_INFINITY){let{caller:o}=this,s=o.waitedMs+r,i=()=>Math.min(o.remainingWaitMs(),s-o.waitedMs),a=()=>!e()&&i()>0&&!o.cancellation.isCancelled,l=Math.min(Bb,o.remainingWaitMs()/2);for(;a();l=Y){let d=Math.min(l,i());await T(this.context.settings.world,d,o.cancellation,t),a()&&o.services.localQueue.verifyHolders(this.localQueueNames)}}#n(){return this.turn===et||this.context.cancellations.isClosed?!1:this.caller.services.localQueue.countWaiting(this.localQueueNames)>0&&!this.turn.yieldsToOthers()}async#r(){let e=()=>{},t=this.caller.services.localQueue.waitForTurn(this.localQueueNames,new Promise(r=>e=r)).then(r=>this.setTurn(r));return await this.waitInProcess(()=>this.#e!==void 0,ge(t)),e(),await t,this.caller.cancellation.throwIfCancelled(),this.#e!==void 0&&this.#o()}#o(){let{caller:e}=this;this.waiter.reuseSubscription();let t=e.services.releaseFeed.remainingYieldMs(this.channels);return t<=0||e.sleep(Math.min(t,e.remainingWaitMs())).then(()=>!0)}async#s(){let{caller:e,waiter:t,retryDelayMs:r,maxRetryDelayMs:o}=this;if(r===void 0&&vt(this.context))return e.awaitReconnect(()=>ur(e,void 0));let{verdicts:s,unavailableReason:i}=e,a=e.splitVotes.count>0,l=!a&&(i==="behind"||s.some(({kind:c})=>c==="held"));if(l&&await t.subscribeToReleases(s))return;let d=s.flatMap(c=>c.kind==="held"&&c.pttlMs>=0?[c.pttlMs]:[]);await e.pause({waker:!a||t.queueEntry!==void 0?t.wakeFlag:void 0,expiriesMs:l&&t.isSubscribedToReleases?d:void 0,maxMs:o,retryDelayMs:r})}#i(e){let t=Zl(this.caller.keys,e,this.caller.context.values.nextName());for(let r of this.context.batchers)r.send(t,()=>{})}};var Ub=3,Rs=class extends de{localQueueNames=[];keepsTurnWhileHeld=!1;#e;constructor(e,t){super(e),this.#e=t,e.splitVotes.allowRechecks(Ub)}buildRequest(e){let{ttlMs:t}=this.caller.options,{slot:r}=this.#e,{tombstoneMs:o}=this.context.settings,s={resources:this.caller.keys,value:e,...r!==void 0&&{value:Pr(e),slot:r}};return{request:xi(s,{ttlMs:t,tombstoneMs:o},this.#e),undo:{...xi(s,{ttlMs:0,tombstoneMs:o},this.#e),retryForMs:t},instancesToAsk:this.context.allInstances}}onRefused(e){let{quorum:t,settings:r}=this.context;if(!(e.filter(({kind:o})=>o==="lost").length<Ke(t))&&!(e.some(({kind:o})=>o==="granted")&&this.caller.splitVotes.spendRecheck()))throw new H({resources:this.#e.resources,reason:"lost",atMs:r.world.nowMs(),verdicts:e,detail:"can't be adopted: it has been adopted before, has expired, or is on other servers"})}};var hf=2e3,ol=500,Kb=2,Hb=-1,Gb=-2;function $b(n,{resource:e}){return{queueKey:re(`${n}line:`,e).lock,livenessKey:re(`${n}alive:`,e).lock}}var vs=class extends de{#e;#t;#n=0;#r;#o=0;constructor(e){let t=e.keys.map(r=>$b(e.context.settings.prefix,r));super(e,{otherChannels:t.map(({queueKey:r})=>r),turn:et}),this.#e=t,this.#t=e.context.values.nextName()}async awaitTurn(){let{caller:e,waiter:t}=this;e.options.waitMs>0&&t.reuseSubscription(),t.wakeFlag.clear();let r=await this.#s();if(e.cancellation.throwIfCancelled(),r)return!0;e.unavailableReason="behind";let o=e.splitVotes.hasRechecksLeft&&e.options.waitMs===0;return e.splitVotes.record(o,this.#o,!1),!1}get needsHolderQuery(){return this.caller.unavailableReason==="behind"||super.needsHolderQuery}get maxRetryDelayMs(){return this.caller.splitVotes.hasRechecksLeft?Math.min(this.#o,ol):ol}async#s(){let e=this.context.settings.world.monotonicMs();if(this.#r!==void 0&&e-this.#r<ol)return!0;let t=await this.#i(),r=Math.max(...t.map(a=>a.ticket),this.#n),o=t.every(a=>a.ticket===r);this.#n=r,this.#o=this.context.settings.world.monotonicMs()-e,o?this.caller.splitVotes.spendRecheck():(this.caller.splitVotes.allowRechecks(Kb),t=await this.#i());let{votes:s}=this.context.quorum,i=t.length<s||t.filter(({aheadCount:a})=>a===0).length>=s;return this.#r=i?e:void 0,i}cleanUp(e){super.cleanUp(e);let t=e?Hb:Gb,r=Ei(this.#e,this.#t,t,hf);for(let o of this.context.batchers)o.send(r,()=>{})}#i(){return at(this.context,{request:Ei(this.#e,this.#t,this.#n,hf),ttlMs:this.caller.options.ttlMs,cancellation:this.caller.cancellation,parse:jb,isEnough:e=>Qb(e,this.context.quorum.votes)})}};function Qb(n,e){let t=n.filter(({aheadCount:r})=>r===0).length;return t>=e||n.length-t>=e}function jb(n){if(!Array.isArray(n)||C(n[0])!=="place")return;let[e,t]=[q(n[1]),q(n[2])];return e>=0&&t>=0?{aheadCount:e,ticket:t}:void 0}var pf=1e3,Ss=class extends de{#e;constructor(e){super(e);let{world:t}=e.context.settings;this.#e={kind:"waiting",ticket:t.nowMicros(),durationMs:pf,endsAtMs:t.monotonicMs()+pf}}buildRequest(e){let{keys:t,options:r}=this.caller,o=this.context.settings.world.monotonicMs();o>=this.#e.endsAtMs&&this.#t(e,o);let s=this.#e;if(s.kind==="waiting")return super.buildRequest(e);let i={ticket:s.ticket,reservation:s.reservation.value};return{request:Wr({resources:t,value:e},r.ttlMs,this.context.tokenHints.highest,i)}}cleanUp(e){super.cleanUp(e),(!e||this.context.batchers.length>1)&&this.#n()}#t(e,t){this.#n();let r=this.#e,o=2*r.durationMs;this.#e={kind:"gathering",ticket:r.kind==="gathering"?this.context.settings.world.nowMicros():r.ticket,reservation:{resources:this.caller.keys,value:Ir(e)},durationMs:o,endsAtMs:t+o}}#n(){if(this.#e.kind==="waiting")return;let{reservation:e,ticket:t}=this.#e,r=Ur(e,t),o=L(e,"waiters",this.caller.options.ttlMs);for(let s of this.context.batchers)for(let i of[r,o])s.send(i,()=>{})}};function St(n,e,t){n?.send(L(e,"waiters",t),()=>{})}var _n=class extends de{keepsTurnWhileHeld=!1;member;isFollower=!1;#e;constructor(e,t,r){super(e,r),this.#e=t}awaitTurn(){let{group:e}=this.#e;if(e===void 0)return!0;this.member??=this.joinGroup(e);let t=this.member,r=()=>(this.caller.cancellation.throwIfCancelled(),this.isFollower=!(t.isAdmitted&&t.isLeader),this.isFollower||this.waiter.reuseSubscription(),t.isAdmitted);return this.setTurn(t),t.isAdmitted?r():this.waitInProcess(()=>t.isAdmitted,t).then(r)}async awaitRetry(){return this.isFollower?this.caller.remainingWaitMs()<=0?!1:(this.member?.isAdmitted&&this.member.stepBack(),this.member?.group.admitWaiting(),!0):super.awaitRetry()}findLocalBlocker(){return this.isFollower?this.caller.services.localQueue.findBlocker(this.localQueueNames):void 0}onFinished(e){super.onFinished(e),this.#e.leave()&&this.onLastCallerFinished?.(e!==void 0)}};var Yb=3,sl=1e3,Xb=16,Es=class{#e="unlimited";trySpend(){return this.#e===0?!1:(this.#e!=="unlimited"&&this.#e--,!0)}recordRefusal(){this.#e=0}recordGrant(){this.#e!=="unlimited"&&(this.#e+=Xb)}},Cs=class extends _n{#e;#t;#n=0;#r={kind:"racing"};constructor(e,t){let r=t.enter(e,e.resources);super(e,r),this.#t=r.state,this.#e=e.context.settings.world.nowMicros()}joinGroup(e){return e.join(t=>this.#t.trySpend()||t)}buildRequest(e){let{keys:t,options:r}=this.caller;return this.#r.kind==="reserving"&&this.#s(this.#r,"nobody"),{request:Xl({resources:t,value:e,mode:"shared"},r.ttlMs,this.context.tokenHints.highest)}}afterRequest(e){let{keys:t}=this.caller;if(!this.waiter.isSubscribedToReleases||this.#n<Yb||t.length>1)return;this.#r.kind==="reserving"&&this.#o(this.#r);let r={resources:t,value:Ir(e)},o=this.context.instanceSelector.selectForQueue(t[0].lock);this.#r={kind:"reserving",claim:r,instances:o};let s={ticket:this.#e,reservation:r.value},i=Wr(r,sl,this.context.tokenHints.highest,s);this.#i(o,i,{onPossibleGrant:a=>St(this.context.batchers[a],r,sl)}),Ze(this.context)}onRefused(e){e.some(({kind:t})=>t==="held")&&this.#n++,this.#t.recordRefusal()}cleanUp(e){e&&this.#t.recordGrant(),this.#r.kind!=="racing"&&(this.#o(this.#r),this.#s(this.#r,"waiters"))}#o({claim:e,instances:t}){this.#i(t,Ur(e,this.#e))}#s({claim:e,instances:t},r){this.#i(t,L(e,r,sl))}#i(e,t,r){for(let o of e)this.context.batchers[o]?.send(t,()=>{},r)}};var zb=20,Zb=5;function fr({channel:n},e){return`${n}:to:${e}`}function xs({services:n,context:e,options:t,keys:r}){let[o,s]=[r[0],n.clientId],i=fr(o,s);return{inbox:i,onOrphanedGrant:(a,l)=>n.onOrphanedGrant(o,a,l),createEntry:a=>{let l=e.settings.world.nowMicros();return new mr(n,{keys:o,client:s,inbox:i,ticket:l,ttlMs:t.ttlMs,wake:a})}}}var mr=class{services;context;params;grants=new Map;lastRound;#e=[];#t="-";#n=!1;#r=[];#o;constructor(e,t){this.services=e,this.context=e.context,this.params=t}createRound(e,t){let{instanceSelector:r,tokenHints:o}=this.context,{keys:s,ttlMs:i,inbox:a}=this.params,l=[...new Set([...r.selectForQueue(s.lock),...this.#a(),...this.grants.keys()])];this.#s(),this.#t=this.lastRound?.claim.value??"-",this.#i();let d=Ci(e,i,o.highest,this.#l()),c=this.services.releaseFeed.followRequest(a),u=()=>this.services.unreleasedLocks.delete(e.value);return this.#e=l,this.lastRound=new le(this.context,{...t,request:d,instancesToAsk:l,onAnswer:c,onReleased:u}),this.lastRound}onMessage(e,t){let{keys:r,wake:o}=this.params,s=st(e);this.#n||=e==="try",e==="later"?this.#o??=this.context.settings.world.setTimer(o,Zb):s===void 0?o():s.value===this.lastRound?.claim.value?this.addGrant(t,s):(s.value!==this.#t||!this.#e.includes(t))&&this.services.onOrphanedGrant(r,e,t)}takeHandedOverLock(){let e=this.grants.size>0?this.lastRound?.acceptHandOver(this.grants):void 0;if(e!==void 0)return this.lastRound=e,this.#i(),e}async withdraw(e,t){let[r,o,s]=[this.lastRound,this.#a(),this.#r];if(r===void 0||o.length===0||this.#n)return this.#n;let i=Dr(r.claim,this.#l());t.clear();for(let a of o)this.context.batchers[a]?.send(i,l=>{Je(l)===1&&s.push(a),t.set()});return await e.sleep(Math.min(2*r.tookMs,O(this.context.settings,this.params.ttlMs)),t),this.#n}leave(e){let t=this.lastRound;if(t===void 0){this.#i();return}e&&this.services.unreleasedLocks.add(t.claim.resources[0].lock,t.claim.value);let r=new Set([...this.#a(),...e?[]:this.grants.keys()]);this.#s();for(let o of r)this.context.batchers[o]?.send(Dr(t.claim,this.#l()),()=>{}),e||St(this.context.batchers[o],t.claim,this.params.ttlMs);this.#i()}#s(){let e=this.lastRound;if(e===void 0||this.#t==="-"||e.isWon&&!e.mayGrantLate)return;let{verdicts:t,askedInstances:r,claim:o}=e,s=L({...o,value:this.#t},"nobody",this.params.ttlMs);for(let i of r)["held","granted"].includes(t[i]?.kind??"")||this.context.batchers[i]?.send(s,()=>{})}addGrant(e,t){let{quorum:r,settings:o,tokenHints:s}=this.context,{wake:i}=this.params;s.recordToken(t.token),this.grants.set(e,t),this.#n=!0,this.grants.size>=r.votes?i():this.#o??=o.world.setTimer(i,zb)}#i(){this.grants.clear(),this.#n=!1,this.#r=[],this.#o?.cancel(),this.#o=void 0}#a(){let e=this.lastRound;if(e===void 0||e.isWon&&!e.mayGrantLate)return[];let{verdicts:t,askedInstances:r}=e;return r.filter(o=>["held","unanswered"].includes(t[o]?.kind??"")&&!this.#r.includes(o))}#l(){return{ticket:this.params.ticket,client:this.params.client,previousValue:this.#t}}};var Jb=100,Ts=class extends de{keepsTurnWhileHeld=!1;#e;#t;#n=!1;constructor(e,t,r){let o=e.keys.length===1,s=o&&e.options.waitMs>0;super(e,{queue:s?xs(e):void 0,turn:r}),this.#t=s,this.retryDelayMs=t.meanDelayMs,this.#e=t,o||(this.localQueueNames=[JSON.stringify(this.channels)])}get maxRetryDelayMs(){return Math.min(Math.max(this.#e.delayMs(),this.#n?Jb:0),Y)}findBlocker(){let e=this.findLocalBlocker();return{holder:e?.describeHolder(),outage:e?.describeOutage?.()}}onRefused(e){this.#n=this.#t&&!e.some(t=>t.kind==="held"&&t.ignoresQueue),this.#e.onRefusal(e)}};var ew={kind:"free"};function Ms(n){if(oe(n,"permits"))return{hasOlderClient:n[1]==="older",permits:n.slice(2).map(tw)}}function tw(n){if(n==="0")return ew;let[e,t]=n.split("=");return{kind:"taken",remainingMs:e==="-1"?void 0:Number(e),ownName:t}}var nw=64,_s=class{count;areShort=!1;nextFreeInMs=Y;hasFoundFree=!0;heldBack=new Map;#e;#t;#n;#r;#o;#s=[];#i=new Map;#a;#l;constructor({services:e,resources:t,options:r}){this.count=r.permits,this.#e=e,this.#t=t[0],this.#n=r.ttlMs,this.#r=r.waitMs>0,this.#o=[...new Array(this.count).keys()],this.#a=[...this.#o]}get hasFree(){return this.#a.length>0}get isScanning(){return this.#l!==void 0}keysOf(e){return this.#s[e]??=He(this.#e.context.settings.prefix,this.#t,e),this.#s[e]}takeFree(){return this.hasFree?this.#a.splice(this.#m(this.#a.length),1)[0]:void 0}guess(){return this.#m(this.count)}release(e,t,r){St(this.#e.context.batchers[r],{resources:[this.keysOf(t)],value:e},this.#n)}abandon(e){this.#i.size<nw&&this.#i.set(ot(e),e)}scan(){return this.#r&&(this.#a=[]),this.#l??=this.#u().then(e=>{let{votes:t}=this.#e.context.quorum,r=this.#o.map(o=>e.map(s=>s[o]).sort((s,i)=>s-i)[t-1]??Y);this.#l=void 0,this.#a=this.#o.filter(o=>r[o]===0),this.hasFoundFree=this.hasFree,this.nextFreeInMs=Math.min(Y,...r.filter(o=>o>0))}),this.#l}scanForAbandoned(){if(this.#i.size===0)return;let{cleanUps:e}=this.#e,t=this.#u().then(()=>e.delete(t));e.add(t)}sweepAbandoned(){let{context:e}=this.#e;for(let t of this.#d().values()){let r=L({resources:this.#c(),value:t},"sweep",0);for(let o of e.batchers)o.send(r,()=>{})}}#d(){let e=new Map(this.#i);return e.size>0&&Ze(this.#e.context),e}#c(){return this.#o.map(e=>this.keysOf(e))}async#u(){let{context:e,clientId:t}=this.#e,r=this.#d(),o=await at(e,{request:Br(this.#c(),this.#r?t:void 0),ttlMs:this.#n,parse:(s,i)=>{let a=Ms(s);if(a!==void 0)return a.hasOlderClient&&(this.#e.olderClientSeenAtMs=e.settings.world.monotonicMs()),a.permits.map((l,d)=>{if(l.kind==="free")return 0;let c=r.get(l.ownName??"");return c!==void 0&&this.release(c,d,i),l.remainingMs??Y})},isEnough:({length:s})=>E(e.quorum,s)});if(E(e.quorum,o.length))for(let s of r.keys())this.#i.delete(s);return o}#m(e){return Math.floor(this.#e.context.settings.world.random()*e)}};var rw=3e4,ow="The grace period is this long because a client has set maxTtlMs, or runs tidelock 0.1",il="If two holders would only waste work, restart: 'nothing' turns the grace period off",sw="The client is connected to a replica, perhaps a master that was demoted. Connect it to the current master",iw="The connection was reset before the first reply. Check whether Redis requires a password or TLS",yf="That is this process. If these calls are nested, both need reentrant: true and the same Redlock object. Keep it in globalThis if your module is loaded more than once",aw="Its hash slot is moving to another node, and grants new locks again when that is finished";function Te(n,e){let r=n.flatMap(o=>o.kind==="quarantined"?[o.leftMs]:o.kind==="down"||o.kind==="timed-out"?[Number.POSITIVE_INFINITY]:[]).sort((o,s)=>s-o)[e.mayBeSilent]??0;return Number.isFinite(r)?r:0}var hr=20;function tt(n,e){let t=n.map(r=>r.kind==="unrecovered"?{...r,kind:"quarantined",leftMs:hr}:r);return Te(t,e)}function al(n,e){if(n.some(t=>t.kind==="quarantined"&&t.isTakingOver))return`Locks are paused for ${Math.ceil(e/1e3)} s more, for a move to this Redis. If you ran tidelock pause-locks, you can run tidelock resume-locks once nobody holds a lock from the old one`}function gf(n,e,t){let r=Te(n,e),o=n.flatMap(l=>l.kind==="down"?[l.cause]:[]);if(o.some(qr))return[sw];if(o.some(Un))return[aw];let s=n.some((l,d)=>!t[d]?.hasRunScript&&lw(l));if(r===0)return s?[iw]:[];let i=al(n,r);return i!==void 0?[i]:[`Redis may have lost locks that are still held, so it grants new ones again in ${Math.ceil(r/1e3)} s`,...r>rw?[ow]:[],il]}function lw(n){return n.kind==="down"&&wi(n.cause)?!0:n.connectionError!==void 0&&wi(n.connectionError)}var Os=class{#e;#t;#n;constructor(e,t,r){this.#e=e,this.#t=t,this.#n=r}get grant(){return this.#n.get(this)}holdBack(e){let{group:t}=this.#e;this.#n.set(this,e),t.admitWaiting(),t.leader?.wake();let{budgetMs:r,tookMs:o,elapsedMs:s}=e.ballot;return o+(r-o)*.25-s}claim(){let{grant:e}=this;return e!==void 0&&e.ballot.elapsedMs>=e.ballot.budgetMs&&this.release(),this.#n.delete(this)?e:void 0}release(){this.grant?.decline(),this.#n.delete(this)}takeFromYounger(){let e=this.#r(),{grant:t}=e;if(!(e===this||t===void 0))return dw(this.#t,e.#t)?this.#n.set(this,t):t.decline(),this.#n.delete(e),e.#e.stepBack(),t.claim.slot}#r(){let e=this;for(let t of this.#n.keys())t.#e.rank>e.#e.rank&&(e=t);return e}};function dw(n,e){return n.ttlMs===e.ttlMs&&n.minValidityMs===e.minValidityMs&&n.label===e.label}var cw=128,uw=6e4;function kf({services:n,context:e,options:t},r){let o=r.keysOf(0),s=`+${r.count}.${n.clientId}`,i=`${o.queue}:to:${s}`,a=e.settings.world.nowMicros();return{inbox:i,onOrphanedGrant:(l,d)=>n.onOrphanedGrant(r.keysOf(st(l)?.slot??0),l,d),createEntry:l=>new pr(n,{keys:o,client:s,inbox:i,ticket:a,ttlMs:t.ttlMs,wake:l},r)}}var pr=class extends mr{#e;#t;constructor(e,t,r){super(e,t),this.#e=r,this.listenToOlderHolders()}get offeredSlot(){let e=[...this.grants.values()].map(({slot:r})=>r),t=r=>e.filter(o=>o===r).length;return e.toSorted((r,o)=>t(o)-t(r))[0]}createRound(e,t){return this.#n(e.slot),super.createRound(e,t)}onMessage(e,t){let r=st(e);r===void 0?super.onMessage(e,t):r.value===this.lastRound?.claim.value?this.addGrant(t,r):this.services.onOrphanedGrant(this.#e.keysOf(r.slot??0),e,t)}takeHandedOverLock(){let e=this.offeredSlot;if(e===void 0||this.context.settings.waitForDisk)return;let t=this.lastRound?.acceptHandOver(this.grants,{resources:[this.#e.keysOf(e)],slot:e});return this.lastRound=t??this.lastRound,t}leave(){this.#n(this.lastRound?.claim.slot),super.leave(this.lastRound?.isWon===!0),this.#t?.close()}async listenToOlderHolders(){let e=this.#e,{releaseFeed:t,onOrphanedGrant:r,olderClientSeenAtMs:o}=this.services;if(!(this.context.settings.world.monotonicMs()<o+uw)||this.#t!==void 0)return!1;let i=Math.min(e.count,cw),a=Array.from({length:i},(d,c)=>fr(e.keysOf(c),this.params.client)),l=(d,c,u)=>{let m=d==="try"&&this.lastRound?`${this.lastRound.claim.value} 0 0`:d;this.onMessage(st(m)?`${m} ${a.indexOf(u)}`:d,c)};return this.#t=t.subscribe(a,{onMessage:l,onMissedMessages:this.params.wake},(d,c,u)=>r(e.keysOf(a.indexOf(u)),d,c)),await this.#t.ready(this.params.ttlMs),!0}#n(e){for(let[r,{value:o,slot:s=0}]of this.grants)s!==e&&this.#e.release(o,s,r);let t=this.lastRound;t?.isWon===!1&&t.askedInstances.some(r=>!this.grants.has(r))&&this.#e.abandon(t.claim.value)}};var bf=3,mw=128,fw=8,hw=3,As=class extends _n{#e;#t;#n;#r;#o=0;#s=!1;constructor(e,t){let{resources:r,options:o}=e,s=[`${o.permits} permits of ${r[0]}`],i=t.enter(e,s),a=i.state;super(e,i,{queue:o.waitMs>0?kf(e,a):void 0}),this.localQueueNames=s,this.#e=a}awaitTurn(){let e=r=>r&&this.#t?.grant===void 0,t=super.awaitTurn();return typeof t=="boolean"?e(t):t.then(e)}onRefused(e){this.#r=e}async awaitRetry(){let e=this.#r;if(this.#r=void 0,this.#t?.grant!==void 0)return!0;if(this.isOutOfTime)return!1;let{hasWonTieBreak:t,count:r}=this.caller.splitVotes;if(e!==void 0&&t&&r<=hw)return!0;let o=e!==void 0&&(await this.#a(e)||await this.#u(e));return this.caller.cancellation.throwIfCancelled(),o||super.awaitRetry()}takeHandedOverLock(){return this.#t?.claim()??super.takeHandedOverLock()}async accept(e){let{caller:t,member:r}=this,o=this.#t;if(r===void 0||o===void 0||r.isLeader||(await this.waitInProcess(()=>r.isLeader||o.grant!==e,r,o.holdBack(e)),t.cancellation.throwIfCancelled(),o.grant===e&&o.claim()===e))return e;if(t.forgetRound(),t.remainingWaitMs()<=0)throw t.createError(await this.findBlocker())}onLastCallerFinished(e){e?this.#e.scanForAbandoned():this.#e.sweepAbandoned()}get maxRetryDelayMs(){return this.#e.nextFreeInMs}joinGroup(e){let t=this.#e,r=e.join(o=>(this.#n=void 0,t.areShort&&!o?!1:this.#f()||this.#h()||o&&!t.isScanning));return this.#t=new Os(r,this.caller.options,t.heldBack),r.onWake(this.waiter.wakeFlag.set),r}claimOf(e){this.#n??=(this.member===void 0?this.#e.takeFree():void 0)??this.#e.guess();let t=this.#i?.offeredSlot??this.#n;return{resources:[this.#e.keysOf(t)],value:Pr(e),slot:t}}cleanUp(e){if(this.#t?.release(),this.member===void 0)return;let{isLeader:t,group:r}=this.member,o=t&&this.caller.cancellation.isCancelled;!e&&!o||(t&&(this.#e.areShort=!1),!this.#s&&!this.#e.hasFree&&r.waitingCount>0&&this.#y())}get#i(){let{queueEntry:e}=this.waiter;return e instanceof pr?e:void 0}async#a(e){let t=this.#e,r=e.some(({kind:s})=>s==="held");return this.member?.isLeader===!1?(t.areShort||=!r,this.#y(),!1):(t.areShort=!0,Te(e,this.context.quorum)>0||!await(r?this.#l():this.#c())?(this.#o=0,this.#s=!0,!1):(t.areShort=!r,this.member?.group.admitWaiting(),!0))}async#l(){if(this.#o++<bf){let e=this.#p();if(this.#f())return!0;let t=new Promise(r=>this.waiter.wakeFlag.onWake(r));if(await this.#m(Promise.race([e,t])),this.#f())return!0;await this.#m(e)}return this.#f()?!0:this.#o<=mw&&(this.#h()||this.#d())}async#d(){if(this.caller.options.waitMs>0)return!1;for(let e=0;e<fw&&this.#e.hasFoundFree;e++)if(await this.#m(this.#p()),this.#h())return!0;return!1}async#c(){return this.#o++>=bf?!1:(await this.#m(this.#p()),this.#h())}async#u(e){let t=E(this.context.quorum,e.filter(({kind:o})=>o==="held").length);if(this.isFollower||!t||this.caller.remainingWaitMs()<=0)return!1;let r=await this.waiter.subscribeToReleases(e);return await this.#i?.listenToOlderHolders()||r}#m(e){return this.caller.sleep(Number.POSITIVE_INFINITY,ge(e))}#f(){return this.#k(this.#t?.takeFromYounger())}#h(){return this.#k(this.#e.takeFree())}#k(e){return this.#n=e??this.#n,e!==void 0}#y(){this.#e.areShort||this.#p()}#p(){return this.#e.scan().then(()=>this.member?.group.admitWaiting())}};var Et=class{#e=!1;#t;#n;get whenOpen(){return this.#t??=new Promise(e=>{this.#e?e():this.#n=e}),this.#t}open(){this.#e=!0,this.#n?.()}};var Ls=class{resources;#e;#t=new Set;#n=new Et;#r;#o=0;waitingCount=0;constructor(e,t){this.#e=e,this.resources=t;let r=e.tryTakeTurn(t);r!==void 0?this.#s(r):e.waitForTurn(t,this.#n.whenOpen).then(o=>{o!==void 0&&this.#t.size>0?this.#s(o):o?.leave()}),e.openGroup(this)}get leader(){return this.#t.values().next().value}join(e){let t=new ll(this,this.#o++,e);return this.#t.add(t),this.waitingCount++===0&&this.#i(t,this.#t.size===1),t}admitWaiting(){let{leader:e}=this;for(let t of this.#t)if(this.waitingCount===0||!(t.isAdmitted||this.#i(t,t===e)))return}remove(e){if(!this.#t.delete(e))return;e.isAdmitted||this.waitingCount--;let{leader:t}=this;if(t!==void 0){t.isAdmitted&&t.rank>e.rank&&t.wake(),this.admitWaiting();return}this.#e.closeGroup(this),this.#n.open(),this.#r?.leave()}describeHolder(){return this.leader?.holder?.describeHolder()}describeOutage(){return this.leader?.holder?.describeOutage?.()}#s(e){this.#r=e,e.setHolder(this),this.admitWaiting()}#i(e,t){return this.#r===void 0||!e.tryAdmit(t)?!1:(this.waitingCount--,e.admit(),!0)}},ll=class{group;rank;tryAdmit;isAdmitted=!1;holder;#e=new Set;constructor(e,t,r){this.group=e,this.rank=t,this.tryAdmit=r}get isLeader(){return this.group.leader===this}admit(){this.isAdmitted=!0,this.wake()}wake(){for(let e of this.#e)e()}stepBack(){this.isAdmitted=!1,this.group.waitingCount++}onWake(e){return this.#e.add(e),()=>this.#e.delete(e)}yieldsToOthers(){return!1}setHolder(e){this.holder=e}leave(){this.group.remove(this)}};var yr=class{#e=new Map;#t;constructor(e){this.#t=e}enter(e,t){let r=e.options.waitMs>0?this.#n(e,t):this.#r(e,t);return r.callerCount++,r}#n(e,t){let{localQueue:r}=e.services,o=r.findOpenGroup(t),s=o&&this.#e.get(o);if(s!==void 0)return s;let i=new Ls(r,t);return this.#o(i,e,i)}#r(e,t){let r=JSON.stringify(t);return this.#e.get(r)??this.#o(r,e,void 0)}#o(e,t,r){let o={state:this.#t(t),group:r,callerCount:0,leave:()=>--o.callerCount===0&&this.#e.delete(e)};return this.#e.set(e,o),o}};function Gt({settings:n,cancellations:e,hasCluster:t},r,o){let s=Xr(r);e.throwIfClosed(s);let i=Ne(n,o),{permits:a}=i;if(a>0&&s.length>1)throw new RangeError(`a semaphore (permits) needs exactly one resource, got ${s.length}`);let l=s[0]??"",d=a>0?[He(n.prefix,l,0)]:s.length===1?[re(n.prefix,l)]:s.map(c=>re(n.prefix,c));return t&&pw(d),i.signal?.throwIfAborted(),{resources:s,keys:d,options:i,asyncContext:dn()}}function wf({options:n,keys:e}){return!n.shared&&n.permits===0&&!n.fair&&e.length===1}var Ps=class{#e=new yr(e=>new _s(e));#t=new yr(()=>new Es);create(e,{keys:t,options:r,retryPolicy:o,transferTicket:s},i){let a=r.waitMs>0;if(s!==void 0)return new Rs(e,s);if(o!==void 0)return new Ts(e,o,i);if(r.permits>0)return new As(e,this.#e);if(r.shared)return new Cs(e,this.#t);if(r.fair)return new vs(e);if(t.length>1&&a)return new Ss(e);let l=a&&!e.context.settings.waitForDisk;return new de(e,{queue:l?xs(e):void 0,turn:i})}};function pw(n){let[e,...t]=n;if(e===void 0)return;let r=t.find(({lock:o})=>Le(o)!==Le(e.lock));if(r!==void 0)throw new RangeError(`${e.resource} and ${r.resource} are in different hash slots of the cluster: give them the same {hash tag}`)}var yw=Symbol.for("opentelemetry.js.api.1"),gw=Symbol.for("OpenTelemetry Context Key SPAN");function Rf(n){let e=globalThis[yw]?.context;return e===void 0?n():e.with(e.active().deleteValue(gw),n)}var kw=.5,bw=6500,ww=.25,Rw=5,vw=1e3,Sw=16;function dl(n,e){let t,r,o=!1,s=l=>{!o&&n.isHeld&&n.mayExtend&&(r=e.setTimer(()=>{i()},l))},i=async()=>{t??=new AbortController;try{await n.extend({signal:t.signal})}catch(l){if(l instanceof H)return}s(vf(n.remainingMs))},a=e.monotonicMs()+vf(n.remainingMs);return n.callBefore(a,()=>s(a-e.monotonicMs())),()=>{o=!0,r?.cancel(),t?.abort()}}function vf(n){let e=Math.max(n*kw,Rw),t=n-bw;return t>=n*ww?Math.min(e,t):e}function Sf(n,e,t){let{held:r}=n;return new Promise((o,s)=>{let i,a=!1,l=()=>{a=!0,s(r.lossError)},d=r.onEnd(()=>{r.isTransferred||(i=e.setTimer(l,vw,{keepsAlive:!0}))}),c=()=>{d(),i?.cancel()},u=f=>{try{r.isTransferred||n.ensureValid(),o(f)}catch(p){s(p)}c()},m=f=>{a&&r.lossError!==void 0?r.lossError.cause??=f:r.signal.aborted&&!r.isTransferred&&Ew(f,r.signal.reason),s(f),c()};t(n).then(u,m)})}function On(n){return e=>ze.run(e.held,()=>n(e))}function Ew(n,e){let t=n;for(let r=0;r<Sw&&g(t);r++){if(t===e)return;if(t.cause!==void 0){t=t.cause;continue}Reflect.set(t,"cause",e);return}}async function Is(n,e,t={}){let[r]=await jn(n.context,cl(n,e,t));if(r===void 0)return;let{label:o,token:s,remainingMs:i,readers:a}=r;return{label:o,token:s,remainingMs:i,readers:a}}async function Ef(n,e,t){let r=await Is(n,e,t);if(r!==void 0||t.slot!==void 0)return r;let o=await Cw(n.context,cl(n,e,{}).resource),i=(await Promise.all(o.map(a=>Is(n,e,{slot:a})))).flatMap((a,l)=>a===void 0?[]:{...a,slot:o[l]});return i[0]&&{...i[0],holders:i}}async function Cw(n,e){let{inspections:t,cancellations:r,settings:o}=n;await t.whenEntered(r.forSignal(void 0));try{r.throwIfClosed();let s=Br(Ql(o.prefix,e,$n)),i=await lt(n,{resource:e,action:"inspect",request:s,parse:Ms});return[...new Array($n).keys()].filter(a=>i.some(({permits:l})=>l[a]?.kind!=="free"))}finally{t.leave()}}async function Cf(n,e,t){let{context:r}=n,o=N("token",t.token,0,id),s=cl(n,e,t),i=(await jn(r,s)).filter(l=>l.token===o);if(i.some(({readers:l})=>l>0))throw new RangeError(`${e} is held by readers, and forceRelease can't remove readers: wait for them to finish or expire`);let a=i.map(({remainingMs:l,value:d})=>{n.findHeld(d)?.markLost();let c=Math.ceil(Math.min(l,ee))+r.restartPolicy.graceMs;return lt(r,{resource:e,action:"release",request:L({resources:[s],value:d},"waiters",0,c),parse:Je})});return(await Promise.all(a)).flat().includes(1)}function cl({context:n},e,{slot:t}){n.cancellations.throwIfClosed();let[r=""]=Xr(e),{prefix:o}=n.settings;return t===void 0?re(o,r):He(o,r,N("slot",t,0,$n-1))}var xf=1e4,xw=1e3,Tw=1e4,Ns=class{#e;#t;#n=new AbortController;#r;#o;constructor(e,t,r,o){let{signal:s,onError:i=Tf,...a}=o,l={...a,waitMs:xf,signal:this.#n.signal};if(Gt(e.context,t,l),e.shutdown.isDraining)throw e.shutdown.createRefusal([t]);this.#e=e,this.#t=t;let d=()=>{this.resign()};s?.aborted===!0&&this.#n.abort(),s?.addEventListener("abort",d,{once:!0});let c=()=>this.#s("close()");e.shutdown.elections.add(c),this.#r=Rf(()=>this.#i(r,l,i)).finally(()=>{s?.removeEventListener("abort",d),e.shutdown.elections.delete(c)})}get isLeader(){return this.#o?.isHeld===!0&&!this.#o.signal.aborted}leader(){return Is(this.#e,this.#t)}async resign(){let e=this.#o;this.#s("resign()"),!(e!==void 0&&ze.enclosing().includes(e.held))&&(await T(this.#e.context.settings.world,Tw,void 0,ge(this.#r)),this.#e.shutdown.isDraining||await e?.release())}async[Symbol.asyncDispose](){await this.resign()}#s(e){this.#n.abort(),this.#o?.held.askHolderToStop(`is about to be released: ${e} was called`)}async#i(e,t,r){let{cancellations:o,settings:s}=this.#e.context,i=o.forSignal(this.#n.signal);for(;!i.isCancelled;){let a,l=await this.#e.campaign(this.#t,t,c=>a=this.#a(c,e)).then(()=>{},c=>i.isCancelled||Mw(c)?void 0:{error:c}),d=await a??l;if(this.#o=void 0,d!==void 0){try{r(d.error)}catch(c){Tf(c)}j(this.#e.context)?await T(Vu(s.world),xf,i):await T(s.world,xw,i)}}}async#a(e,t){let{signal:r}=e;if(!this.#n.signal.aborted){this.#o=e;try{await On(t)(e),r.aborted||await new Promise(o=>r.addEventListener("abort",o,{once:!0}));return}catch(o){return r.aborted&&_w(o)?void 0:{error:o}}}}};function Mw(n){return n instanceof H||n instanceof x&&n.isContention}function _w(n){return n instanceof H||n?.name==="AbortError"}function Tf(n){me("TIDELOCK_ELECTION",`leader election: ${n instanceof Error?n.message:String(n)}`)}var Ow=6e4;async function Of(n,e,{periodMs:t,waitMs:r,...o},s){let{settings:i,cancellations:a,quorum:l}=n.context;N("periodMs",t,ve,ee),Ne(i,{...o,waitMs:r??0});let d=i.world.monotonicMs(),c=r??0,u=!1,m=async f=>{if(u=!0,!await Lw(n.context,e,t))return{ran:!1};f.ensureValid(),f.signal.throwIfAborted();let p=Aw(i.world,e,t);try{return{ran:!0,value:await s(f)}}finally{p()}};for(let f=1;;f++)try{let p=await n.tryUsing(e,o,m);return p.ran?p.value:p}catch(p){if(u||!(p instanceof x)||p.isClosing||j(n.context))throw p;r===void 0&&tt(p.verdicts,l)>0&&(c=Math.max(t,Ow));let k=d+c-i.world.monotonicMs();if(k<=0)throw p;n.outage.warnIfLong(d,p.verdicts,()=>p);let R=bs(i.retry,f,()=>i.world.random());await T(i.world,Math.min(R,k),a.forSignal(o.signal))}}function Aw(n,e,t){if(ln(n))return()=>{};let r,o=s=>{let i=()=>s>Gn?o(s-Gn):me("TIDELOCK_SLOW_JOB",`The job ${e} has been running for two periods of ${t} ms, and all processes skip it while this run holds the lock. Find out why it hangs, and set maxHoldMs to limit a run.`);r=n.setTimer(i,Math.min(s,Gn))};return o(2*t),()=>r.cancel()}async function Lw(n,e,t){let{lock:r}=re(`${n.settings.prefix}due:`,e),o=await lt(n,{resource:e,action:"read the schedule of",request:Ti(r,t),parse:(s,i)=>{let[a,l]=_f(s);return a==="due"||a==="early"?{instance:i,nextDue:l}:void 0},isEnough:s=>s.some(Mf)});return o.some(Mf)?!1:(await lt(n,{resource:e,action:"advance the schedule of",request:s=>{let i=o.find(a=>a.instance===s)?.nextDue;return i===void 0?void 0:Ti(r,t,i)},parse:s=>_f(s)[0]==="stored"||void 0}),!0)}function Mf({nextDue:n}){return n===void 0}function _f(n){return Array.isArray(n)?n.map(C):[]}var Pw=he({ttlMs:!0,minValidityMs:!0,signal:!0}),Iw=[...Ni,...he({tolerate:!0,quorum:!0,clockRateBound:!0,instanceTimeoutMs:!0,spareAfterMs:!0,restart:!0,waitForDisk:!0,quarantineNewServers:!0,maxTtlMs:!0,tombstoneMs:!0,counterIdleMs:!0,prefix:!0,telemetry:!0,clock:!0,world:!0})],Nw=he({baseMs:!0,capMs:!0}),qw=he({dataLoss:!0,amnesia:!0}),An={acquire:{name:"acquire",callWithCallback:"using"},tryAcquire:{name:"tryAcquire",waitingCall:"acquire",callWithCallback:"tryUsing"},using:{name:"using",nonRenewingCall:"acquire"},tryUsing:{name:"tryUsing",waitingCall:"using",nonRenewingCall:"tryAcquire"},adopt:{name:"adopt with a callback",nonRenewingCall:"adopt without a callback"}},ul={ttl:"ttlMs",duration:"ttlMs",lockTimeout:"ttlMs",expiry:"ttlMs",timeout:"waitMs",acquireTimeout:"waitMs",acquireAttemptsLimit:"waitMs",retryCount:"waitMs",retryAttempts:"waitMs",retryDelay:"retry",retryJitter:"retry",retryInterval:"retry",driftFactor:"clockRateBound",clockDriftFactor:"clockRateBound",refreshInterval:"renew",limit:"permits",keyPrefix:"prefix",automaticExtensionThreshold:"using() renews the lock automatically by the time half of its remaining time has passed"};function Af(n){let e=qs(n,Iw,"Redlock");return Lt(e?.tolerate,qw,{ownerName:"tolerate"}),e}function gr(n,e,t){let r=e[0],o=typeof r=="number",s=o?{ttlMs:r}:r===void 0?{}:qs(r,qt,"a lock");if(e.length>1){let i=o&&n.waitingCall===void 0;i&&qs(e[1]??{},qt,"a lock");for(let a=1;a<e.length;a++){let l=Fw(n,s,e[a]);s=i&&a===1?l:Vw(l,{call:n,earlier:s,settings:t})}}return ml(n,s)}function Vw(n,{call:e,earlier:t,settings:r}){if(K(()=>Ne(r,n))!==void 0)return n;let{permits:o,shared:s}=n,i={...t,permits:o,shared:s};Ne(r,i);for(let[a,l]of Object.entries(n))try{let d={...i,[a]:l};Ne(r,d),i=d}catch(d){Oe(`${e.name} ignores ${a}: ${d.message}`)}return i}function Fw(n,e,t){if(t==null)return e;if(typeof t!="object"){let o=typeof t=="function"?n.callWithCallback:void 0,s=o===void 0?"pass a TTL, options, or both":`use ${o} to run a callback`;return Oe(`${n.name} ignores an extra ${typeof t} argument: ${s}`),e}Pf(t,qt)||Ae(t,qt,{ownerName:n.name,aliases:ul});let r={...t};for(let o in e){let s=e[o];s!==void 0&&((r[o]??s)!==s&&Oe(`${n.name} got ${o} twice, and ignores the second: pass it once`),r[o]=s)}return r}function ml(n,e){let{name:t,waitingCall:r,nonRenewingCall:o}=n;return r!==void 0&&e.waitMs&&Oe(`${t} never waits for a lock that is taken, even with waitMs. To wait, use ${r}, and catch the LockUnavailable error whose isContention is true.`),o!==void 0&&e.renew===!1&&Oe(`${t} always renews its lock, even with renew: false. To let the lock expire, set maxHoldMs, or use ${o}.`),e}function Lf(n){!(typeof n=="object"&&n!==null&&Dw(n))&&!(typeof n=="number"&&n>0)||(Ae(n,["drainMs","timeoutMs","waitForLocks"],{ownerName:"close"}),Vl({waitForLocks:Object(n).waitForLocks}))}function Dw(n){let e=Object.getPrototypeOf(n);return e===null||Object.getPrototypeOf(e)===null}function Ln(n,e,t){return Lt(n,e,{ownerName:t,aliases:{...ul,period:"periodMs",interval:"periodMs"}}),n}function fl(n={}){return typeof n=="number"?{ttlMs:n}:qs(n,Pw,"an extension")}function Pf(n,e){for(let t in n)if(!e.includes(t))return!1;return!0}function qs(n,e,t){if(typeof n=="object"&&n!==null&&Pf(n,e)&&!("retry"in n))return n;Lt(n,e,{ownerName:t,aliases:ul});let{retry:r}=Object(n);return typeof r!="function"&&Lt(r,Nw,{ownerName:"retry"}),n}import{AsyncLocalStorage as Bw}from"node:async_hooks";var Ww=256,kr=class{#e;#t=new Bw;#n=new Map;#r={rounds:0,grants:0,refusals:0,extensions:0,losses:0,releases:0,held:0};#o;constructor(e){this.#e=e}get quorum(){return this.#e().quorum}get instances(){return this.#e().instances}get counters(){let e={...this.#r};for(let{counters:t}of this.#n.keys())If(e,t);return e}run(e){let t=this.#t.getStore();if(t!==void 0)return e(t);this.#s();let r=this.#e();this.#o!==void 0&&r.close(this.#o);let o=this.#t.run(r,e,r);return this.#n.set(r,!0),o instanceof Promise?o.finally(()=>this.#n.has(r)&&this.#n.set(r,!1)):o}async close(e){this.#o??=e,this.#s(),await Promise.all([...this.#n.keys()].map(t=>t.close(e)))}#s(){for(let[e,t]of this.#n){let{counters:r}=e;(t||r.held>0)&&this.#n.size<Ww||(this.#n.delete(e),If(this.#r,{...r,held:0}))}}};function If(n,e){for(let t of Object.keys(n))n[t]+=e[t]}var Uw=3;async function Nf(n,e,t){let r,o=t;try{for(;r===void 0;){let s=o===void 0?e.awaitTurn():!0,a=(typeof s=="boolean"?s:await s)?await Kw(n,e,o):void 0;if(o=void 0,a===void 0){let l=await e.awaitRetry();if(a=e.takeHandedOverLock(),a===void 0&&!l)throw n.createError(await e.findBlocker())}r=a!==void 0&&e.accept!==void 0?await e.accept(a):a}return r}catch(s){throw n.reportRefusal(s),s}finally{e.onFinished(r),r===void 0&&n.leaveNothingBehind()}}async function Kw(n,e,t){let{context:r,services:o,options:s,cancellation:i}=n;for(let a=0;;a++){let l=a===0&&t!==void 0?t:await Hw(n,e);if(!l.isWon&&n.splitVotes.needsMoreAnswers(l)&&await T(r.settings.world,O(r.settings,s.ttlMs),i,l),n.recordRound(l),l.isWon)return l;i.throwIfCancelled();let c=l.round.hasExceededBudget&&n.attempts===1&&s.waitMs===0?await Gw(n,l):await o.recovery.recover(l.verdicts,l.claim.resources[0].lock);if(i.throwIfCancelled(),!(c&&a<Uw)){e.onRefused?.(l.verdicts);return}}}async function Hw(n,e){let{context:t,cancellation:r,resources:o}=n,{minValidityMs:s,label:i,awaitsSlowReplies:a}=n.options;r.throwIfCancelled();let l=V(t.settings,a?void 0:n.remainingWaitMs()),d=t.values.next(i),c=e.createRound(d,{minValidityMs:s,cancellation:r,maxReplyWaitMs:l}),u=()=>({outcome:c.round.phase,attempt:n.attempts+1,token:c.token}),m=t.reporter.span({operation:"round",resources:o,describe:u},()=>c.run());return e.afterRequest?.(d),await m,c}async function Gw(n,{pendingReleases:e}){let t=Math.min(V(n.context.settings,0),n.options.ttlMs);return await n.sleep(e.isAnsweredByQuorum?0:t,e),e.isAnsweredByQuorum}var Pn=class{claim;#e;#t;#n;constructor(e,t){this.claim=t.claim,this.#e=e,this.#t=t.lease,this.#n=t.phase!=="won"}get lease(){return this.#t}get remainingMs(){if(this.#n)return 0;let e=Qr(this.#t,J(this.#e));return this.#n=e<1,this.#n?0:e}get expiresAtMs(){let{since:e,ttlMs:t,driftMs:r}=this.#t;return e.wallMs+t-r}get keyTtlMs(){return Math.floor(this.#t.ttlMs-fe(this.#t.since,J(this.#e)))}extend(e){if(this.remainingMs===0||e.phase!=="won"||e.claim!==this.claim)return!1;let t=J(this.#e);return Qr(e.lease,t)>Qr(this.#t,t)&&(this.#t=e.lease),!0}expire(){this.#n=!0}};var Vs=class{deadline;token;#e;constructor({settings:e,quorum:t},r){this.deadline=new Pn(e.world,r),this.token=r.token,this.#e=t.instances===1}extension(e,t){let{claim:r}=this.deadline,o=this.#t({ttlMs:e,token:this.token,action:"extend"});if(!t)return{...o,claim:r,ttlMs:e,isAcquisition:!1};let s=i=>oe(i,"lost")?o:void 0;return{...Pe(r,e),fallback:s}}confirmation(){let{keyTtlMs:e,remainingMs:t}=this.deadline;return t>0?this.#t({ttlMs:e,token:this.token,action:"assert"}):void 0}copy(){let{claim:e,keyTtlMs:t,remainingMs:r}=this.deadline;return r>0?Jl(e,t,this.token):void 0}release(e){let{claim:t,lease:r}=this.deadline;return this.deadline.expire(),e?od(t,r.ttlMs):L(t,"waiters",r.ttlMs)}#t(e){let t=r=>{if(!oe(r,"contested")||this.deadline.remainingMs===0)return;let[,o="",s]=r,i=s==="failback"||s==="replaced";return o!==e.insistsOn&&(!this.#e||i)?this.#t({...e,insistsOn:o}):void 0};return{...td(this.deadline.claim,e),fallback:t}}};async function qf({reporter:n},{resources:e,value:t,token:r,winningRound:o},{at:s,hadEnded:i,run:a}){let l=({wasHeld:u})=>({was_held:u,token:r}),d=await n.span({operation:"release",resources:e,describe:l},a),c=fe(o.lease.since,s);return n.releases.report(()=>({kind:"release",resources:e,value:t,token:r,hadEnded:i,heldMs:c,...d})),d}function Fs({reporter:n,settings:e},t,{runner:r,outcome:o}){let{resources:s,value:i,token:a}=t;n.extensions.report(()=>({kind:"extension",resources:s,value:i,token:a,outcome:o,validityMs:t.remainingMs,tookMs:fe(r.lease.since,J(e.world)),verdicts:r.verdicts}))}function Vf({reporter:n},e,{reason:t,lostAt:r,verdicts:o}){if(t==="released")return;let{resources:s,value:i,token:a,winningRound:l}=e,d=fe(l.lease.since,r);n.losses.report(()=>({kind:"loss",resources:s,value:i,token:a,reason:t,heldMs:d,verdicts:o}))}var Ff=[0,0,0,400,800,1600,Number.POSITIVE_INFINITY];async function Df(n,e,t,r){e.ensureValid();let{settings:o,renewalCancellations:s,reporter:i}=n,a=Vi(o,t,r.minValidityMs);if(!e.mayExtend)return e.remainingMs;let l=fe(e.winningRound.lease.since,J(o.world)),d=Math.min(t,Math.floor(e.params.maxHoldMs-l)),c=s.forSignal(r.signal===void 0?void 0:Fi(r.signal));c.throwIfCancelled(),e.maintainer.copyToSpares();for(let u=1;;u++){let m=$w(n,e,d,{minValidityMs:a,cancellation:c,patienceMs:Ff[u-1]}),f=()=>({outcome:m.isWon?"extended":"refused",token:e.token});if(await i.span({operation:"extend",resources:e.resources,describe:f},()=>m.run()),e.applyExtension(m))return Fs(n,e,{runner:m,outcome:"extended"}),e.remainingMs;e.ensureValid(),c.throwIfCancelled();let p=Qw(n,e,m),k=m.verdicts.some(({kind:R})=>R==="lost");if(e.lossRecord!==void 0||!k||u===Ff.length)throw p;e.maintainer.copyToInstances(Tn(m.round))}}function $w(n,e,t,r){return new le(n,{...r,request:e.holder.extension(t,n.hasCluster),maxReplyWaitMs:Math.min(V(n.settings),e.holder.deadline.remainingMs),instancesToAsk:n.allInstances,onPossibleGrant:o=>e.onPossibleGrant(o)})}function Qw(n,e,t){let{verdicts:r}=t;if(r.filter(({kind:i})=>i==="lost").length>=Ke(n.quorum)){let{loss:i}=e.markLost(r);return Fs(n,e,{runner:t,outcome:"lost"}),i}let o=t.round.hasExceededBudget?"too-late":"refused";Fs(n,e,{runner:t,outcome:o});let{resources:s}=e;return new x({resources:s,reason:o,verdicts:r,quorum:n.quorum.votes,attempts:1,action:"extend"})}var br=class{reason;verdicts;lostAt;detail;#e;#t;constructor(e,{reason:t,verdicts:r,lostAt:o,detail:s}){this.reason=t,this.verdicts=r,this.lostAt=o,this.detail=s,this.#e=e}get loss(){let{reason:e,verdicts:t,lostAt:r,detail:o}=this;return this.#t??=new H({resources:this.#e,reason:e,verdicts:t,atMs:r.wallMs,detail:o}),this.#t}};function Ds(n,e){let t=new AbortController,{signal:r}=t,o=i=>({configurable:!0,get:()=>(e(),Reflect.get(Object.getPrototypeOf(r),i,r))}),s=()=>{if(r.aborted)throw r.reason};return Object.defineProperties(r,{aborted:o("aborted"),reason:o("reason"),throwIfAborted:{configurable:!0,writable:!0,value:s}}),n!==void 0&&t.abort(n.loss),t}var jw=2e3,Yw=4,Xw=8,zw=5,Zw=1e3,hl=50,Bs=class{hasCopiedToSpares=!1;#e;#t;#n;#r;#o;#s=Number.NEGATIVE_INFINITY;#i;#a;#l;constructor(e,t,r){this.#e=e,this.#t=t,this.#n=r}copyToSpares(){this.hasCopiedToSpares||(this.hasCopiedToSpares=!0,this.#e.batchers.length>1&&this.copyToInstances(Tn(this.#n.winningRound.round)))}copyToInstances(e,t=zw){let r=e.length>0?this.#n.holder.copy():void 0;if(r===void 0)return;let{batchers:o}=this.#e,s=(i,a)=>{let l=Re(i);o[a]?.health.onVote(l),l.kind==="held"&&this.#n.isHeld&&this.#d(a,t)};for(let i of e)o[i]?.send(r,s,this.#n)}#d(e,t){let r=this.#i??=[];r[e]??=this.#e.settings.world.setTimer(()=>{r[e]=void 0,this.copyToInstances([e],Math.min(2*t,Zw))},t)}schedulePoll(){let{settings:e,restartPolicy:t}=this.#e;if(this.#o!==void 0||!this.#m())return;let r=Math.min(jw,t.graceMs/Yw);this.#o=e.world.setTimer(()=>this.#f(),r)}startPolling(){let e=this.#a;this.#y(),this.#t.addPoller(e),this.#n.asyncContext.runInAsyncScope(()=>this.#k())}confirm(e){return this.#m()&&this.#u(Number.POSITIVE_INFINITY,e)}verifyForWaiter(){let e=this.#e.settings.world.monotonicMs();e-this.#s<hl||(this.#s=e,this.copyToSpares(),this.#c())}#c(){this.#e.safeguards.reasserts&&this.#u(Xw)}#u(e,t){let{batchers:r,quorum:o}=this.#e,s=this.#n.holder.confirmation();if(s===void 0)return!1;let{deadline:i}=this.#n.holder,a=i.lease,l=r.map(({instance:c})=>({instance:c.name,kind:"unanswered"})),d=this.#r??=r.map(()=>0);return r.forEach((c,u)=>{if(d[u]>=e)return;d[u]++;let m=f=>{let p=Hr(f);d[u]=0,l[u]={instance:c.instance.name,...p},this.#a&&this.#t.onAnswer(this.#a,u,p.kind==="down"?void 0:ad(f)),l.filter(({kind:R})=>R==="lost").length>=o.votes&&i.lease===a&&this.#n.markLost(l),t?.(u)};c.send(s,m,this.#n)}),!0}stop(){let e=this.#a;if(this.#o?.cancel(),this.#i!==void 0)for(let t of this.#i)t?.cancel();this.#l!==void 0?this.#y():e!==void 0&&this.#t.removePoller(e),this.#a=void 0}#m(){let{safeguards:e,restartPolicy:t}=this.#e,{isHeld:r,isWatched:o}=this.#n;return r&&e.reasserts&&(o||t.mode!=="nothing")}#f(){this.#o=void 0,this.#n.isHeld&&(this.#a!==void 0&&this.#l===void 0?this.#k():this.#h())}#h(){let{holder:e,isWatched:t,askedAtMs:r}=this.#n,o=this.#a??=this.#t.watchOf(e.deadline.claim);if(t||this.#t.needsPoller(o)){this.startPolling();return}this.#l??=o.resting.add(this),o.graceFoundAtMs>=r&&this.confirm()}#k(){this.schedulePoll(),this.#m()&&this.#c()}#y(){this.#l!==void 0&&this.#a?.resting.remove(this.#l),this.#l=void 0}};var Jw=1e3,eR=6e4,Ws=class{#e;#t;#n;#r;constructor(e){this.#e=e}get hasSignal(){return this.#t!==void 0}get hasListeners(){return this.#n!==void 0}get isTiming(){return this.#r!==void 0}get signal(){return this.#o().signal}addListener(e){return this.#n??=new Set,this.#n.add(e),()=>this.#n?.delete(e)}checkDeadline(){let{world:e,remainingMs:t}=this.#e;if(t===0)return;let o=this.hasSignal||this.hasListeners?Jw:eR;this.#r?.cancel(),this.#r=e.setTimer(()=>this.checkDeadline(),Math.min(t,o))}abort(e){this.#o().abort(e)}notify(e){if(this.#r?.cancel(),this.#t?.abort(e.loss),this.#n!==void 0)for(let t of this.#n)t()}#o(){return this.#t??=Ds(this.#e.lossRecord,()=>this.#e.remainingMs),this.#t}};function Us(n,e){return new Promise(t=>new pl(n,e,t).send())}var pl=class{dueAtMs;timerLink;#e;#t;#n;#r=[];#o;#s;#i;#a=!1;constructor(e,t,r){this.#e=e,this.#t=t,this.#n=r,this.#o=e.quorum.votes,this.#s=t.askedInstances.length-e.quorum.mayBeSilent,this.#i=t.askedInstances.length,this.dueAtMs=t.nowMs+O(e.settings,t.ttlMs)}send(){let{request:e,askedInstances:t,pendingReleases:r}=this.#t,o=(s,i)=>this.#d(s,i);for(let s=0;s<t.length;s++)r!==void 0?r.send(t[s],e,o):this.#e.batchers[t[s]]?.send(e,o);this.#e.sharedTimer.add(this)}onDue(){let{settings:e,sharedTimer:t}=this.#e,{nowMs:r,ttlMs:o}=this.#t,s=e.world.monotonicMs(),i=r+Math.min(this.#l(),o);Math.max(this.dueAtMs,s)>=i||t.isClosing?this.#m():(this.dueAtMs=Math.min(i,s+V(e,0)),t.add(this))}#l(){let{settings:e,safeguards:t}=this.#e,{isLockValid:r,nowMs:o}=this.#t,s=this.#s<=0,i=this.#u().filter(a=>a.mayAnswer());return!r||i.length<(s?this.#o:this.#s)?0:i.some(a=>a.isBusyAheadOf(o))?Number.POSITIVE_INFINITY:V(e,t.failsFast||s?0:void 0)}#d(e,t){if(this.#a)return;let r=Je(e);this.#r[t]=e,this.#i--,r===this.#t.request.expectedAnswer&&this.#o--,r!==void 0&&this.#s--,(this.#o===0||!this.#c())&&this.#m()}#c(){if(this.#s>0)return this.#i>=this.#s;if(this.#i<this.#o)return!1;let{batchers:e,quorum:t}=this.#e;return this.#u().filter(o=>!o.wasUnresponsiveAt(this.#t.nowMs)).length>=this.#o||!E(t,e.filter(({health:o})=>o.isResponsive).length)}#u(){return this.#t.askedInstances.filter(t=>this.#r[t]===void 0).map(t=>this.#e.batchers[t].health)}#m(){let{batchers:e,sharedTimer:t}=this.#e,{askedInstances:r,request:o,lock:s}=this.#t;this.#a=!0,t.delete(this);let i=[],a=0;for(let l=0;l<e.length;l++){let{name:d}=e[l].instance,c=this.#r[l];a=Math.max(a,df(c)),c!==void 0?i.push(lf(d,c,o.expectedAnswer??1)):i.push({instance:d,kind:r.includes(l)?"unanswered":"not-asked"})}s?.reportReleasePublished(a),this.#n({wasHeld:this.#o===0,verdicts:i})}};import{createHash as tR}from"node:crypto";var Bf="tidelock1",nR=8;function Wf(n){let e=Buffer.from(JSON.stringify(n)).toString("base64url");return`${Bf}.${e}.${Kf(e)}`}function Uf(n,e){let[t,r="",o,...s]=typeof n=="string"?n.split("."):[];if(t!==Bf)throw new TypeError("adopt() needs the string that lock.transfer() returned");let i=o===Kf(r)&&s.length===0?rR(r):void 0;if(i===void 0)throw new TypeError("the ticket is damaged: pass it on exactly as lock.transfer() returned it");if(i.prefix!==e)throw new TypeError(`the ticket is for locks with the prefix ${i.prefix}, but these have the prefix ${e}`);return i}function rR(n){try{let e=JSON.parse(Buffer.from(n,"base64url").toString()),{resources:t,value:r,token:o,ttlMs:s,slot:i=0}=e;return Array.isArray(t)&&typeof r=="string"&&[o,s,i].every(Number.isSafeInteger)?e:void 0}catch{return}}function Kf(n){return tR("sha1").update(n).digest("hex").slice(0,nR)}var oR=10,Ks=class{params;winningRound;holder;dueAtMs;timerLink;ownerLink;#e;#t;#n;#r;#o;#s;#i;#a;constructor(e,t,r){this.#e=e,this.winningRound=t,this.#t=t,this.holder=new Vs(e,t.ballot),this.params=r;let{since:o,ttlMs:s,driftMs:i}=t.lease;this.dueAtMs=o.monotonicMs+Math.min(t.tookMs+oR,s-i),e.sharedTimer.add(this),r.turn.setHolder(this),r.asyncContext.exploredCall?.onGrant(this)}get resources(){return this.params.resources}get context(){return this.#e}get claim(){return this.winningRound.claim}get value(){return this.claim.value}get token(){return this.holder.token}get signal(){let e=this.#d(),t=this.isHeld&&!e.hasSignal,{signal:r}=e;return t&&(e.checkDeadline(),this.#n?.schedulePoll()),r}get remainingMs(){let e=this.holder.deadline.remainingMs;return e===0&&this.#s===void 0&&this.#u(this.#i==="release"?"released":"expired"),e}get isHeld(){return this.remainingMs>0}get isWatched(){return this.#r?.hasListeners===!0&&this.#e.restartPolicy.mode!=="nothing"||this.#r?.hasSignal===!0}get askedAtMs(){return this.winningRound.lease.since.monotonicMs}get maintainer(){return this.#n??=new Bs(this.#e,this.params.owner.watcher,this),this.#n}get nowMs(){return this.#e.settings.world.nowMs()}get expiresAtMs(){return this.holder.deadline.expiresAtMs}get world(){return this.#e.settings.world}get isReleased(){return this.#a!==void 0}get isAbandoned(){return this.#i==="abandon"}get isTransferred(){return this.#i==="transfer"}get asyncContext(){return this.params.asyncContext}get slot(){return this.claim.slot}get verdicts(){return this.#t.verdicts}hasLessTimeThanNewLock(e){return this.remainingMs<e-cr(this.#e,e)}ensureValid(){if(!this.isHeld)throw this.#s?.loss}get mayExtend(){let{since:e,ttlMs:t}=this.holder.deadline.lease;return fe(this.winningRound.lease.since,e)+t+ve<this.params.maxHoldMs}get lossRecord(){return this.#s}get lossError(){return this.#s?.loss}onEnd(e){return this.#d().addListener(e)}callBefore(e,t){this.timerLink!==void 0&&this.#o===void 0&&this.dueAtMs<e?this.#o=t:t()}askHolderToStop(e){let t=J(this.#e.settings.world),{loss:r}=new br(this.resources,{reason:"released",verdicts:[],lostAt:t,detail:e});this.asyncContext.runInAsyncScope(()=>this.#d().abort(r))}async transfer(e){if(this.claim.mode==="shared")throw new RangeError("a shared lock can't be transferred");await this.extend(e),this.ensureValid(),this.#i="transfer",this.#a=Promise.resolve({wasHeld:!1,verdicts:[]}),this.#u("released",[],void 0,"was transferred"),this.reportReleasePublished(0);let{resources:t,value:r,token:o,slot:s}=this,{ttlMs:i}=this.winningRound.lease;return Wf({prefix:this.#e.settings.prefix,resources:t,value:r,token:o,ttlMs:i,slot:s})}abandon(e){this.#i="abandon",this.#u("expired",[],void 0,e)}describeHolder(){return zt(this.value,this.holder.deadline.remainingMs)}verify(){this.isHeld&&this.world.monotonicMs()-this.askedAtMs>=hl&&this.maintainer.verifyForWaiter()}leaveLocalQueue(){this.params.turn.leave()}get announcesLoss(){return this.#r?.hasSignal===!0||this.#e.reporter.losses.hasListeners}expire(){this.#u("expired")}markLost(e=[]){return this.#u("lost",e)}async extend(e){return this.ensureValid(),this.extendWithCheckedTtl(qi(this.#e.settings,e.ttlMs??this.holder.deadline.lease.ttlMs),e)}extendWithCheckedTtl(e,t={}){return Df(this.#e,this,e,t)}applyExtension(e){return this.holder.deadline.extend(e.ballot)?(this.#t=e,this.#d().checkDeadline(),this.maintainer.copyToInstances(Tn(e.round)),this.maintainer.schedulePoll(),!0):!1}reportReleasePublished(e){this.params.owner.onReleasePublished(this,e)}release(){if(this.#a===void 0){let e=J(this.#e.settings.world);this.#i="release";let{releases:t}=this.#e.reporter;if(t.hasListeners){let r=()=>this.#l(e);this.#a=qf(this.#e,this,{at:e,hadEnded:this.#s!==void 0,run:r})}else t.count++,this.#a=this.#l(e);this.winningRound.onLockReleased(),this.#u("released",[],e)}return this.#a}#l({monotonicMs:e}){let{winningRound:t}=this,{ttlMs:r}=this.holder.deadline.lease,o=this.#n!==void 0;return Us(this.#e,{request:this.holder.release(this.params.wasUncontended&&this.#n?.hasCopiedToSpares!==!0),ttlMs:r,askedInstances:o?this.#e.allInstances:t.askedInstances,nowMs:e,isLockValid:this.#s===void 0,pendingReleases:o||t.mayGrantLate?t.pendingReleases:void 0,lock:this})}onPossibleGrant(e){this.#i==="release"&&this.winningRound.pendingReleases.releaseLateGrant(e)}onDue(){this.asyncContext.runInAsyncScope(()=>{this.#o?.(),this.maintainer.copyToSpares(),this.#r?.isTiming!==!0&&this.#d().checkDeadline(),this.maintainer.schedulePoll()})}#d(){return this.#r??=new Ws(this),this.#r}#c(){return this.mayExtend?`has expired (its TTL was ${this.holder.deadline.lease.ttlMs} ms)`:"has reached its maxHoldMs"}#u(e,t=[],r=J(this.#e.settings.world),o=e==="expired"?this.#c():void 0){if(this.#s!==void 0)return this.#s;let s=new br(this.resources,{reason:e,verdicts:t,lostAt:r,detail:o});return this.#s=s,this.holder.deadline.expire(),this.#n?.stop(),this.#e.sharedTimer.delete(this),this.asyncContext.runInAsyncScope(()=>{this.#r?.notify(s),this.params.owner.onEnd(this,e),Vf(this.#e,this,s)}),s}};var Hs=class{#e;#t=new Map;#n=[];#r=0;constructor(e){this.#e=e}watchOf({resources:e}){let t=e[0]?.lock??"",r=this.#e.batchers.map(s=>s.restartRecordKeyFor(t)).join(" "),o=this.#t.get(r)??{key:r,pollerCount:0,isReplacingPoller:!1,resting:new Z,graceEnds:[],graceFoundAtMs:Number.NEGATIVE_INFINITY};return this.#t.set(r,o),o}needsPoller(e){return e.pollerCount===0||this.#r<this.#e.safeguards.limits.idlePollers}addPoller(e){e.pollerCount++,this.#r++}removePoller(e){if(e.pollerCount--,this.#r--,!e.isReplacingPoller){for(e.isReplacingPoller=!0;e.resting.last!==void 0&&this.needsPoller(e);)e.resting.last.startPolling();e.isReplacingPoller=!1,e.pollerCount===0&&this.#t.delete(e.key)}}onAnswer(e,t,r){r===""||r===e.graceEnds[t]||(e.graceEnds[t]=r,r!==void 0&&(e.graceFoundAtMs=this.#e.settings.world.monotonicMs(),this.#o(t).add(e.resting.toArray())))}onReconnect(e,t){this.#n[e]?.abandon(),this.#n[e]=void 0,this.#o(e).add(t)}#o(e){return this.#n[e]??=new yl(e,this.#e.safeguards.limits.confirmations),this.#n[e]}},yl=class{#e;#t;#n=new Set;#r=0;#o=e=>{e===this.#e&&--this.#r<=this.#t/2&&this.#s()};constructor(e,t){this.#t=t,this.#e=e}add(e){for(let t of e)this.#n.add(t);this.#s()}abandon(){this.#n.clear()}#s(){for(let e of this.#n){if(this.#r>=this.#t)return;this.#n.delete(e),e.confirm(this.#o)&&this.#r++}}};var Gs=class{#e=new WeakMap;add(e,t){this.#e.set(e,t)}find(e){for(let t of ze.enclosing()){let r=this.#e.get(t);if(r?.permits!==e.permits||!t.isHeld)continue;let o=e.resources.filter(s=>r.resources.includes(s));if(o.length!==0){if(o.length<e.resources.length)throw new RangeError(sR(o,e));if(r.isShared&&!e.isShared)throw new RangeError(`cannot upgrade the read lock on ${o.join(", ")} to a write lock, because the call would wait for itself: acquire the write lock in the outer call`);return t}}}};function sR(n,e){let t=e.resources.filter(r=>!n.includes(r));return`the outer call holds ${n.join(", ")} but not ${t.join(", ")}, so this call would wait for itself: lock all of them in the outer call`}var wr=class{resources;value;token;#e;#t;#n;constructor(e,{isNested:t=!1}={}){this.#e=e,this.#t=t,this.resources=e.resources,this.value=e.value,this.token=e.token}get held(){return this.#e}get isNested(){return this.#t}get slot(){return this.#e.slot}get signal(){return this.#e.signal}get aborted(){return this.signal.aborted}get error(){return this.signal.reason}get remainingMs(){return this.#n===void 0?this.#e.remainingMs:0}get isHeld(){return this.remainingMs>0}get verdicts(){return this.#e.verdicts}ensureValid(){if(this.#n!==void 0)throw this.#r();this.#e.ensureValid()}async extend(e={}){let t=fl(e);return this.ensureValid(),this.#e.extend(t)}release(){return this.#t?(this.#n??={wasHeld:this.#e.isHeld,verdicts:[]},Promise.resolve(this.#n)):this.#e.release()}async transfer(e={}){if(this.#t)throw new RangeError("a reentrant lock can only be transferred by the call that acquired it");return this.#e.transfer(fl(e))}async[Symbol.asyncDispose](){await this.release()}[Yn](){return Jr(this.#e)}#r(){return new H({resources:this.resources,reason:"released",atMs:this.#e.nowMs})}};var $s=class{#e=0;#t=new Z;#n=new Z;#r=new Set;#o=[];get acquisitionCount(){return this.#e}get lockCount(){return this.#t.size}get callbackCount(){return this.#n.size}listLocks(){return this.#t.toArray()}listLocksOfCallbacks(){return this.#n.toArray().map(({held:e})=>e)}addAcquisition(){this.#e++}removeAcquisition(){this.#e--,this.#s()}addLock(e){e.ownerLink=this.#t.add(e)}removeLock(e){e.ownerLink!==void 0&&this.#t.remove(e.ownerLink),this.#s()}addCallback(e){return this.#n.add({held:e})}removeCallback(e){this.#r.delete(e.value),this.#n.remove(e),this.#s()}markAsClosing(e){let t=this.#n.toArray().filter(({held:r})=>e.includes(r));for(let r of t)this.#r.add(r);return t.length>0}areAllCallbacksClosing(){return this.#r.size===this.#n.size}hasLockWithoutCallback(){if(this.#t.size>this.#n.size)return!0;let e=new Set(this.listLocksOfCallbacks());return this.listLocks().some(t=>!e.has(t))}until(e){let t=new Et;return this.#o.push({isMet:e,latch:t}),this.#s(),t.whenOpen}#s(){for(let{isMet:e,latch:t}of this.#o)e()&&t.open()}};var Qs=class{#e;#t=new Et;constructor(e,t,r){this.#e=e,this.shortenTo(t),r.then(()=>this.#t.open())}get whenFinished(){return this.#t.whenOpen}shortenTo(e){T(this.#e,e,void 0,ge(this.whenFinished)).then(()=>this.#t.open())}};var Hf=1e4,gl=5,js=class{elections=new Set;#e;#t;#n={kind:"open"};#r={};#o=Hf;#s;#i=[];constructor(e,t){this.#e=e,this.#t=t}get isDraining(){return this.#r.drainMs!==void 0}assertAdmitted(e){if(this.isDraining&&ze.enclosing().length===0)throw this.createRefusal(e)}createRefusal(e){let t=this.#e.context.quorum.votes;return new x({resources:e,reason:"refused",verdicts:[],quorum:t,attempts:0,isClosing:!0})}onLockEnded(e){this.#n.kind!=="open"&&this.#i.push(e)}async close(e){if(this.#n.kind==="open"){this.#r=e,this.#o=e.timeoutMs??Hf;let t=r=>{};this.#s=new Promise(r=>t=r),t(this.#l(e))}else this.#a(e);if(!this.#t.markAsClosing(ze.enclosing()))return this.#s;await Promise.race([this.#s,this.#t.until(()=>this.#h())])}#a({drainMs:e,timeoutMs:t=Number.POSITIVE_INFINITY}){let r=this.#n;if(r.kind==="draining"){this.#o=Math.min(this.#o,t),e!==void 0&&r.limit.shortenTo(e);return}let o=(e??0)+t;r.kind!=="stopping"||o>=this.#o||(e!==void 0&&(this.#r={...this.#r,drainMs:e}),r.limit.shortenTo(o))}async#l({drainMs:e}){e!==void 0&&await this.#d(e);let t=this.#c();this.#f&&await t,await this.#u(),this.#n={kind:"closed"}}#d(e){let t=this.#p(e,()=>this.#t.acquisitionCount===0&&!this.#f);this.#n={kind:"draining",limit:t};for(let r of[...this.elections])r();return t.whenFinished}#c(){let{context:e,recovery:t}=this.#e,r=this.#p(this.#o,()=>!this.#f);if(this.#n={kind:"stopping",limit:r},e.cancellations.close(this.isDraining?o=>this.createRefusal(o):void 0),e.sharedTimer.cancelAll(),t.close(),this.#f)for(let o of this.#t.listLocks())o.askHolderToStop("is about to be released: close() was called");return r.whenFinished}async#u(){this.#n={kind:"releasing"},this.#e.context.renewalCancellations.close(),this.#k();let e=[...this.#t.listLocks(),...this.#i];await Promise.allSettled(e.filter(t=>t.isReleased||!this.isDraining).map(t=>t.release())),await this.#y()}get#m(){return this.isDraining||this.#r.waitForLocks===!0}get#f(){return this.#t.callbackCount>0||this.#m&&this.#t.lockCount>0}#h(){return this.#t.areAllCallbacksClosing()&&!(this.#m&&this.#t.hasLockWithoutCallback())}#k(){let t=(this.#m?this.#t.listLocks():this.#t.listLocksOfCallbacks()).filter(({isHeld:i})=>i);if(t.length===0)return;let r=[...new Set(t.flatMap(({resources:i})=>i))],o=r.length>gl?` and ${r.length-gl} more`:"",s=this.isDraining?"The lock is left to expire. Exit now, or another process may start the same work beside it.":"The lock is released, so another process may start the same work beside it. Use close({ drainMs }) instead.";if(ln(this.#e.context.settings.world)||me("TIDELOCK_SHUTDOWN",`close() timed out while work was still running under the lock on ${r.slice(0,gl).join(", ")}${o}. ${s}`),this.isDraining)for(let i of t)i.isHeld&&i.abandon("was left to expire: close() timed out")}async#y(){let{context:e,cleanUps:t,releaseFeed:r}=this.#e,{sharedTimer:o,endOfTick:s,endOfTurn:i,batchers:a,settings:l}=e,d=t.size>0?O(l,l.ttlMs):0;await T(l.world,d,void 0,ge(Promise.all(t))),r.close(),o.fireAll(),await Promise.all([s.whenDrained(),i.whenDrained()]),await Promise.all(a.map(c=>c.close())),o.stopIfIdle()}#p(e,t){return new Qs(this.#e.context.settings.world,e,this.#t.until(t))}};function kl(n){return n+99*Math.max(0,n-17e11)}function Gf(n,e){if(n.every($t))return iR(n,e.earlier);let t=n.some(({kind:r})=>r!=="amnesiac"&&r!=="silent");return n.flatMap((r,o)=>{if(r.kind==="amnesiac")return t?[aR(n,o,r.marker)??lR(o,e.quarantineMs)]:[];if(r.kind!=="unrecovered"||e.graceEndedAtMs(o)!==r.untilMs)return[];let s=dR(n,e),{untilMs:i}=r;return s===void 0?[]:[{instance:o,step:"recover",initialCounter:Math.max(s,kl(i)),untilMs:i}]})}function $t(n){return n.kind==="amnesiac"}function iR(n,e){if(!bl(n,e))return[];let t=n.map(({marker:o})=>o),r=kl(Math.max(...n.map(({nowMs:o})=>o)));return t.map((o,s)=>({instance:s,step:"bootstrap",initialCounter:r,markers:t}))}function bl(n,e){return n.every(({marker:t},r)=>{let o=e[r];return o!==void 0&&$t(o)&&o.marker===t})}function aR(n,e,t){for(let r of n)if(r.kind==="voting"&&r.bootstrapMarkers.includes(t))return{instance:e,step:"bootstrap",initialCounter:r.high,markers:r.bootstrapMarkers}}function lR(n,e){return{instance:n,step:"quarantine",durationMs:e}}function dR(n,e){let t=o=>n.filter(s=>s.kind===o).length;return t("voting")>=Ke(e.quorum)||t("voting")+t("unrecovered")>=e.quorum.votes?Math.max(...n.map(o=>"high"in o?o.high:0)):void 0}function $f(n){switch(n.step){case"bootstrap":return[n.step,String(n.initialCounter),n.markers.join(" ")];case"quarantine":return[n.step,"0",String(n.durationMs)];case"recover":return[n.step,String(n.initialCounter),String(n.untilMs)]}}function wl(n){if(g(n))return{kind:"silent",error:n.message};if(!Array.isArray(n))return{kind:"silent"};let[e,t]=[q(n[1]),q(n[2])];switch(C(n[0])){case"voting":return Number.isFinite(e)?{kind:"voting",high:e,bootstrapMarkers:n.slice(2).map(r=>C(r)??"")}:{kind:"silent"};case"amnesiac":return Number.isFinite(e)?{kind:"amnesiac",nowMs:e,marker:C(n[2])??""}:{kind:"silent"};case"quarantined":return{kind:"quarantined",remainingMs:e,high:t};case"unrecovered":return Number.isFinite(e+t)?{kind:"unrecovered",untilMs:e,high:t}:{kind:"silent"};default:return{kind:"silent"}}}var Qf=250,jf=9,Ys=class{#e;#t=new Map;constructor(e){this.#e=e}recover(e,t){let{settings:r,restartPolicy:o}=this.#e;if(o.mode==="nothing"||!e.some(cR))return Yf;let s=this.#r(t);return s.runningRecovery!==void 0?s.runningRecovery:r.world.monotonicMs()<s.nextReadAtMs?Yf:(s.runningRecovery=this.#o(s,e,t).finally(()=>{s.runningRecovery=void 0}),s.runningRecovery)}listMissingInstances(e){let{batchers:t,settings:r}=this.#e,{lastStates:o}=this.#r(e),s=`no answer within ${V(r,0)} ms`,i=o.some($t)&&o.every(l=>$t(l)||l.kind==="silent"),a=o.flatMap((l,d)=>{if(l.kind!=="silent")return[];let{instance:c}=t[d];return[`${c.name}: ${c.connectionError?.()?.message??l.error??s}`]});return i?a:[]}rejoinAfter(e,t){let{settings:r,batchers:o,cancellations:s}=this.#e;if(o.length===1||s.isClosed)return;let i=this.#r(e),a=async()=>{i.graceEndTimer=void 0;let l=await this.#s(i,e);this.#n(e,l),await this.recover(l,e)};i.graceEndTimer??=r.world.setTimer(()=>{a()},t+Qf*r.world.random())}onReconnect(e){let{batchers:t,restartPolicy:r,settings:o}=this.#e,s=t[e];if(t.length===1||r.mode==="nothing"||s.isSharded||!t.some(({isUsed:l})=>l))return;let i=s.restartRecordKeyFor(""),a=[o.world.randomName(jf)];s.send({script:"inspect",keys:[],args:a,firstKey:i},l=>{let d=wl(l);$t(d)&&this.recover([d],i)})}close(){for(let{graceEndTimer:e}of this.#t.values())e?.cancel()}#n(e,t){let r=t.flatMap(o=>o.kind==="quarantined"&&o.remainingMs>0?[o.remainingMs]:[]);r.length>0&&this.rejoinAfter(e,Math.min(...r))}#r(e){let t=this.#e.batchers.map(o=>o.restartRecordKeyFor(e)).join(" "),r=this.#t.get(t);return r===void 0&&(r={lastStates:[],runningRecovery:void 0,nextReadAtMs:0,graceEndTimer:void 0},this.#t.set(t,r)),r}async#o(e,t,r){let{quorum:o,restartPolicy:s,settings:i}=this.#e,a=e.lastStates,l=await this.#s(e,r);l.every($t)&&!bl(l,a)&&(a=l,l=await this.#s(e,r));let d=Gf(l,{quorum:o,earlier:a,quarantineMs:s.graceMs,graceEndedAtMs:f=>{let p=t[f];return p?.kind==="unrecovered"?p.untilMs:void 0}});await Promise.all(d.map(f=>this.#i(f.instance,r,"admit",$f(f)))),d.some(({step:f})=>f==="quarantine")&&this.rejoinAfter(r,s.graceMs);let u=l.some(({kind:f},p)=>f==="voting"&&a[p]?.kind==="amnesiac")||d.some(({step:f})=>f!=="quarantine"),m=Qf*(.5+i.world.random());return e.nextReadAtMs=u?0:i.world.monotonicMs()+m,u}async#s(e,t){let{batchers:r,settings:o}=this.#e,s=o.world.randomName(jf),i=new Array(r.length).fill({kind:"silent"}),a=()=>{},l=r.map(async(c,u)=>{let m=wl(await this.#i(u,t,"inspect",[`${s}.${u}`]));i[u]=m,m.kind==="voting"&&a()}),d;return await new Promise(c=>{let u=O(o,o.maxTtlMs);a=()=>{d??=o.world.setTimer(()=>c(void 0),u,{keepsAlive:!0})},Promise.all(l).then(c)}),a=()=>{},d?.cancel(),e.lastStates=i.map((c,u)=>{let m=e.lastStates[u];return c.kind==="silent"&&m!==void 0&&m.kind!=="silent"?m:c}),[...i]}#i(e,t,r,o){let{batchers:s,settings:i}=this.#e,a=s[e],l={script:r,keys:[],args:o,firstKey:a.restartRecordKeyFor(t)};return new Promise(d=>{let u=a.instance.connectionError?.()!==void 0?O(i,i.maxTtlMs):V(i,0),m=i.world.setTimer(()=>d(void 0),u,{keepsAlive:!0});a.send(l,f=>{m.cancel(),d(f)})})}};function cR({kind:n}){return n==="amnesiac"||n==="unrecovered"}var Yf=Promise.resolve(!1);var uR=8,Xs=class{#e;#t;#n;#r=0;#o=0;#s=0;#i=!1;#a=!0;constructor(e,t){this.#e=e,this.#t=t}get count(){return this.#r}get hasRechecksLeft(){return this.#o>0}allowRechecks(e){this.#o=e}spendRecheck(){return this.hasRechecksLeft?(this.#o--,!0):!1}needsMoreAnswers({rivalValues:{length:e},expectsAnswer:t}){let{quorum:r,settings:o}=this.#e;return e>0&&e<=r.mayBeSilent&&t&&o.world.isManual!==!0}get retriesAtOnce(){return this.#r===1&&!this.#a}get hasWonTieBreak(){return this.#r>0&&this.#i}recordRound(e,t){let r=t.find(({kind:s})=>s==="granted"||s==="held");this.#a=Rl(t,"granted")>0;let o=r?.kind==="granted"||!this.#a;this.record(this.#l(e,t),e.lastAnswerMs,o)}record(e,t,r){this.#r=e?this.#r+1:0,this.#s=t,this.#i=r}extraDelayMs(){if(this.#r===0||this.#s===0)return 0;let e=this.#e.settings.world.random(),t=this.#i?(this.#r-1)*e:1.5+this.#r*e;return Math.min(t*this.#s,Y)}#l(e,t){let{quorum:r}=this.#e,[o,s]=[Rl(t,"granted"),e.rivalValues];if(s.length===0)return o>0&&(Rl(t,"lost")>0||E(r,o)&&!e.round.hasExceededBudget);let i=!Zt({reason:"refused",verdicts:t,quorum:r.votes});if(o===0&&(s.length>r.mayBeSilent||i))return!1;let a=l=>E(r,s.filter(d=>d===l).length);return!s.some(a)&&!this.#d(e)}#d({rivalValues:e,lastAnswerMs:t}){let{settings:r}=this.#e,o=r.world.monotonicMs(),s=e.map(a=>{let{firstAtMs:l=o,count:d=0}=this.#n?.get(a)??{};return[a,{firstAtMs:l,count:d+1}]});this.#n=new Map(s);let i=r.spareAfterMs+O(r,this.#t)+2*t;return s.some(([,{firstAtMs:a,count:l}])=>o-a>i||l>=uR)}};function Rl(n,e){return n.filter(t=>t.kind===e).length}var Xf=12,mR=10,zf=3e4,zs=class{services;context;resources;keys;options;cancellation;splitVotes;attempts=0;unavailableReason="queued";#e;#t;#n;#r;constructor(e,t,r){this.services=e,this.context=e.context,this.resources=t.resources,this.keys=t.keys,this.options=t.options,this.cancellation=this.context.cancellations.forSignal(t.options.signal,t.resources),this.splitVotes=new Xs(this.context,t.options.ttlMs),this.#e=t.isCampaign??!1,this.#t=r??this.#i()}get waitedMs(){return this.#i()-this.#t}get verdicts(){return this.unavailableReason==="behind"?[]:this.#n?.verdicts??[]}get mustRepeatSplitVote(){let{count:e}=this.splitVotes;return this.options.waitMs===0&&e>0&&e<=Xf}remainingWaitMs(){if(j(this.context))return 0;let{waitMs:e,waitsOutGrace:t}=this.options,r=t?this.services.graceEndsAtMs-this.#t:0;return this.#t+Math.min(Math.max(r,0),zf+e)+e-this.#i()}async sleep(e,t){await T(this.context.settings.world,e,this.cancellation,t),this.cancellation.throwIfCancelled()}backoffMs(){let{world:e}=this.context.settings;if(this.splitVotes.retriesAtOnce)return 0;let t=this.splitVotes.count||this.attempts;return bs(this.options.retry,t,()=>e.random())+this.splitVotes.extraDelayMs()}async pause({waker:e,expiriesMs:t,maxMs:r=Y,retryDelayMs:o}){let{settings:s,quorum:i}=this.context,a=Te(this.verdicts,i),l=t??(a>0?[a]:void 0),d=l===void 0?(this.splitVotes.count===0?o:void 0)??this.backoffMs():Math.min(...l,r)+s.world.random()*mR;await this.sleep(Math.min(d,this.remainingWaitMs()),e),a>0&&await this.services.outage.untilGracePoll(this),this.cancellation.throwIfCancelled()}async awaitReconnect(e){await this.services.outage.untilReconnected(this,()=>this.#s(this.#i(),e())),this.cancellation.throwIfCancelled()}recordRound(e){let t=e.isWon?[]:e.verdicts;if(this.#n=e,this.services.outage.recordAttempt(t),e.reportRound(this.resources,++this.attempts),e.isWon)return;let r=s=>t.some(i=>i.kind===s);this.unavailableReason=e.round.hasExceededBudget&&!r("held")?"too-late":"refused",this.splitVotes.recordRound(e,t);let o=Te(t,this.context.quorum);o>0&&o<=zf&&(this.services.graceEndsAtMs=this.#i()+o),!this.cancellation.isCancelled&&this.remainingWaitMs()>0&&this.#s(e.lease.since.monotonicMs)}forgetRound(){this.#n=void 0,this.unavailableReason="queued"}describeHolder(){return this.#n?.rival}describeOutage(){let{verdicts:e,unavailableReason:t}=this;if(!(t!=="refused"||this.#n?.isWon))return Zt({reason:t,verdicts:e,quorum:this.context.quorum.votes})?void 0:e}createError(e){let{context:t,resources:r,attempts:o}=this,s=j(t),i=e?.outage,a=i??this.#n?.verdicts??[],l={reason:s||i!==void 0?"refused":this.unavailableReason,verdicts:s?ds(t,a):a,quorum:t.quorum.votes,isSplit:this.splitVotes.count>Xf&&this.options.waitMs===0},d=e?.holder??this.describeHolder(),c=Zt(l)?{advice:this.#o(d)?[yf]:[]}:{advice:gf(l.verdicts,t.quorum,t.batchers.map(({instance:u})=>u)),missing:this.services.recovery.listMissingInstances(this.keys[0].lock)};return new x({...l,resources:r,attempts:o,holder:d,...c})}leaveNothingBehind(){let e=this.attempts===1&&!this.verdicts.some(({kind:t})=>t==="granted");this.options.waitMs===0&&e&&!this.cancellation.isCancelled||(this.#n?.isWon===!1&&this.#n.cancel(),Ze(this.context))}reportRefusal(e){this.#e&&e instanceof x&&e.isContention||this.context.reporter.refusals.report(()=>({kind:"refusal",resources:this.resources,reason:e instanceof x&&!e.isClosing?e.reason:"aborted",attempts:this.attempts,waitedMs:this.waitedMs,verdicts:e instanceof x?e.verdicts:this.#n?.verdicts??[]}))}#o(e){return!this.options.reentrant||this.unavailableReason==="queued"||e===void 0?!1:Wl(e,this.context.settings.processLabel)}#s(e,t){let r=this.unavailableReason==="too-late"?this.verdicts:t?.outage??this.describeOutage();r===void 0?this.#r=void 0:this.services.outage.warnIfLong(this.#r??=e,r,()=>this.createError(t))}#i(){return this.context.settings.world.monotonicMs()}};var fR=100,Zf=1e4,hR=4e4,Zs=class{#e;#t=new Set;#n=Number.NEGATIVE_INFINITY;#r=Number.NEGATIVE_INFINITY;#o;constructor(e){this.#e=e}async untilReconnected(e,t){let{cancellation:r}=e;for(;vt(this.#e)&&e.remainingWaitMs()>0&&!r.isCancelled;){t?.();for(let o of this.#e.batchers)o.probeWhileReconnecting();await this.#s(Math.min(e.remainingWaitMs(),Y),r)}}async untilGracePoll(e){let{cancellation:t}=e;for(;e.remainingWaitMs()>0&&!t.isCancelled;){let r=this.#e.settings.world.monotonicMs();if(r>=this.#n)return;if(r-this.#r>=fR){this.#r=r;return}await this.#s(Math.min(e.remainingWaitMs(),this.#n-r,Y),t)}}recordAttempt(e){let{batchers:t,quorum:r,settings:o}=this.#e,s=t.some(({isSharded:a})=>a)?0:Te(e,r),i=o.world.monotonicMs();this.#n=s===0?Number.NEGATIVE_INFINITY:i+s}warnIfLong(e,t,r){let{quorum:o,settings:s}=this.#e,i=s.world.monotonicMs(),a=this.#o!==void 0&&e<=this.#o+Zf,l=tt(t,o)>0?hR:Zf;if(!a&&i-e<l||(this.#o=i,a||ln(s.world)))return;let d=Math.round((i-e)/1e3);me("TIDELOCK_OUTAGE",`A lock call is still waiting for Redis after ${d} s: ${r().message}`)}wakeAll(){for(let e of[...this.#t])e()}onWake(e){return this.#t.add(e),()=>{this.#t.delete(e)}}#s(e,t){return T(this.#e.settings.world,e,t,this)}};var Js=class{#e;#t;#n;#r=new Set;#o=new Map;#s=new Set;#i;totalListenersAdded=0;#a=!1;constructor(e,t,r){this.#i=r,this.#t=e,this.#n=t,this.#e=e.batchers.map(o=>this.#d(o,0))}whenReady(e){let t=this.#e,r=new Promise(o=>{for(let s of t)s.then(()=>this.isOpen&&o())});return Promise.race([Promise.all(t),Promise.all([r,...e.map(o=>t[o])])])}get isOpen(){return this.#o.size>=this.#t.quorum.votes}isConfirmedBy(e){return this.#o.has(e)}get hasListeners(){return this.#r.size>0}add(e){this.totalListenersAdded++,this.#r.add(e)}remove(e){this.#r.delete(e)}#l(e,t){this.#r.size===0&&this.#i?.(e,t,this.#n);for(let r of this.#r)r.onMessage(e,t,this.#n)}close(){this.#a=!0;for(let e of this.#s)e.cancel();for(let e of this.#o.values())e();this.#o.clear()}async#d(e,t){let[r,o]=[!1,!1],s=this.#t.batchers.indexOf(e),i=()=>{o||(o=!0,r&&this.#o.delete(s)&&this.#c(e,0))},a=await e.subscribe(this.#n,l=>this.#l(l,s),i);if(this.#a)return a?.();if(a===void 0||o)return this.#c(e,t+1);if(r=!0,this.#o.set(s,a),t>0)for(let l of this.#r)l.onMissedMessages()}#c(e,t){if(this.#a||e.instance.subscribe===void 0)return;let{world:r}=this.#t.settings,o=Math.min(100*2**Math.min(t,10),5e3),s=r.setTimer(()=>{this.#s.delete(s),this.#d(e,Math.max(t,1))},o*(.5+r.random()/2));this.#s.add(s)}};var Jf=5e3,pR=3,yR=256,gR=6e4,kR=500,ei=class{#e;#t=new Map;#n=new Map;#r=new Map;#o=new Map;constructor(e){this.#e=e}get isActive(){return this.#t.size>0||this.#r.size>0}isOpen(e){return this.#t.get(e)?.isOpen??!1}has(e){return this.#t.has(e)}isOpenOn(e,t){return this.#t.get(e)?.isConfirmedBy(t)??!1}remainingYieldMs([e=""]){let t=this.#r.get(e);return t===void 0?0:t+pR-this.#e.settings.world.monotonicMs()}subscribe(e,t,r){let{settings:o}=this.#e,s=e.map(a=>this.#i(a,r));for(let a of s)a.add(t);let i=()=>e.every(a=>this.isOpen(a));return{get isConfirmedByQuorum(){return i()},ready:async(a,l=[])=>{if(i())return;let d=Math.min(O(o,a),V(o,0));await T(o.world,d,void 0,ge(Promise.all(s.map(c=>c.whenReady(l)))))},close:()=>{for(let a of s)a.remove(t);for(let a of e)this.#a(a)}}}followRequest(e){let t=this.#e.allInstances.map(r=>this.isOpenOn(e,r));return(r,o)=>{oe(r,"held")&&r.includes("unheard")&&t[o]&&this.isOpenOn(e,o)&&this.#s(o)}}recordLocalRelease(e,t,r){if(r===0&&this.#r.size===0)return;let[o=""]=e;this.#r.delete(o),!(r<=t.filter(({channel:s})=>this.#t.has(s)).length)&&(this.#r.size>=yR&&this.#r.clear(),this.#r.set(o,this.#e.settings.world.monotonicMs()))}close(){for(let e of[...this.#t.keys()])this.#l(e)}#s(e){let{batchers:t,settings:r}=this.#e,o=r.world.monotonicMs(),{atMs:s=Number.NEGATIVE_INFINITY,pauseMs:i=0}=this.#o.get(e)??{};if(o<s+i)return;let l=o>s+i+Jf?kR:Math.min(2*i,gR);this.#o.set(e,{atMs:o,pauseMs:l}),t[e]?.instance.dropSubscriptions?.()}#i(e,t){let r=this.#t.get(e)??new Js(this.#e,e,t);return this.#t.set(e,r),r}#a(e){let t=this.#t.get(e);if(t===void 0||t.hasListeners||this.#n.has(e))return;let{totalListenersAdded:r}=t,o=this.#e.settings.world.setTimer(()=>{this.#n.delete(e),t.totalListenersAdded===r?this.#l(e):this.#a(e)},Jf);this.#n.set(e,o)}#l(e){this.#n.get(e)?.cancel(),this.#n.delete(e),this.#t.get(e)?.close(),this.#t.delete(e)}};var bR=1024,ti=class{#e;#t=new Map;#n=0;constructor(e=bR){this.#e=e}add(e,t){if(this.#t.set(Lr(t),e),this.#t.size<=this.#e)return;let[r=0]=this.#t.keys();this.#t.delete(r),this.#n=Math.max(this.#n,r)}delete(e){this.#t.delete(Lr(e))}mayContain(e,t){let r=Lr(t);return r<=this.#n||this.#t.get(r)===e}};var In=class{context;work=new $s;shutdown;#e;#t=new Ps;#n;#r=Number.NEGATIVE_INFINITY;#o;#s=()=>{let{cancellations:e}=this.context;e.hasWaitingCalls&&j(this.context)&&e.interrupt()};constructor(e,t={},r={},o={naming:"prefixed"}){let s=ef(e,t,r,{layout:o,onReconnect:i=>this.#k(i),onGracePeriod:(i,a)=>this.#e.recovery.rejoinAfter(i,a),isInUse:()=>this.#y(),onReachable:()=>this.#e.outage.wakeAll()});this.context=s;for(let i of e)i.onClosed?.(this.#s);this.#e={context:s,clientId:s.values.clientId,recovery:new Ys(s),releaseFeed:new ei(s),localQueue:new ks,outage:new Zs(s),onOrphanedGrant:(i,a,l)=>this.#p(i,a,l),unreleasedLocks:new ti,cleanUps:new Set,olderClientSeenAtMs:Number.NEGATIVE_INFINITY,graceEndsAtMs:Number.NEGATIVE_INFINITY},this.shutdown=new js(this.#e,this.work),this.#n={watcher:new Hs(s),onEnd:(i,a)=>this.#h(i,a),onReleasePublished:({params:i,claim:a},l)=>{this.#e.releaseFeed.recordLocalRelease(i.channels,a.resources,l),i.turn.leave()}}}get quorum(){return this.context.quorum}get outage(){return this.#e.outage}get instances(){return this.context.batchers.map(({instance:e})=>e.name)}get counters(){return this.context.reporter.counters(this.work.lockCount)}findHeld(e){return this.work.listLocks().find(t=>t.value===e)}acquire(e,t={}){return new Promise(r=>this.#i(Gt(this.context,e,t),r))}acquireValidated(e){return new Promise(t=>this.#i(e,t))}async tryAcquire(e,t={}){let r={...Gt(this.context,e,{...t,waitMs:0}),isTry:!0};return this.acquireValidated(r).catch(eh)}async using(e,t,r){return await this.#f(await this.acquire(e,t),t,On(r))}async tryUsing(e,t,r){let o=await this.tryAcquire(e,t);return o===void 0?{ran:!1}:{ran:!0,value:await this.#f(o,t,On(r))}}async campaign(e,t,r){let o={...Gt(this.context,e,t),isTry:!0,isCampaign:!0};return this.#f(await this.acquireValidated(o),t,r)}async adopt(e,t={}){let{settings:r}=this.context,o=Uf(e,r.prefix),s=t.ttlMs??Math.min(o.ttlMs,r.maxTtlMs),i=Gt(this.context,o.resources,{...t,ttlMs:s}),{prefix:a,resources:l,slot:d}=o;this.shutdown.assertAdmitted(l);let c=d===void 0?i.keys:[He(a,l[0],d)];return this.#c({...i,keys:c,transferTicket:o})}async usingAdopted(e,t,r){return this.#f(await this.adopt(e,{...t,renew:!1}),{renew:!1},On(r))}close(e={}){return this.shutdown.close(e)}#i(e,t){let{throttle:r,cancellations:o,settings:s}=this.context;if(this.shutdown.assertAdmitted(e.resources),e.asyncContext.exploredCall?.defer(this,e,t))return;if(!r.isFull){this.#a(e,t);return}let{waitMs:i,awaitsSlowReplies:a,waitsOutGrace:l,signal:d}=e.options,c=o.forSignal(d,e.resources),u=!a&&!l,m=u?{...e,calledAtMs:s.world.monotonicMs()}:e,f=()=>{c.throwIfCancelled(),this.#a(m,t)};this.work.addAcquisition(),r.whenEntered(c,u?i:void 0).then(f).catch(p=>t(Promise.reject(p))).then(()=>{r.leave(),this.work.removeAcquisition()})}#a(e,t){let r=this.#l(e);if(r===void 0){t(this.#m(e)??this.#c(e));return}let o=this.#d(e);this.work.addAcquisition(),o.start(()=>{if(o.isWon){o.reportRound(e.resources,1);let s=[e.keys[0].channel];t(this.#u(e,{winningRound:o,turn:r,attempts:1,waitedMs:o.tookMs,wasUncontended:!0},s)),this.work.removeAcquisition()}else{let s={turn:r,lost:o};t(Promise.resolve().then(()=>this.#c(e,s))),Promise.resolve().then(()=>this.work.removeAcquisition())}})}#l(e){let{reporter:t}=this.context,{releaseFeed:r,localQueue:o,clientId:s}=this.#e;if(!(!wf(e)||e.options.reentrant)&&!(t.rounds.hasListeners||t.grants.hasListeners)){if(e.options.waitMs===0)return et;if(r.isActive){let i=e.keys[0];if(r.isOpen(fr(i,s))||r.remainingYieldMs([i.channel])>0)return}return o.tryTakeTurn(e.resources)}}#d({keys:e,options:t,calledAtMs:r}){let{ttlMs:o,minValidityMs:s,signal:i,label:a,waitMs:l,awaitsSlowReplies:d}=t,{tokenHints:c,cancellations:u,instanceSelector:m,settings:f}=this.context,p=r===void 0?l:r+l-f.world.monotonicMs(),k={resources:e,value:this.context.values.next(a)};return new le(this.context,{request:Fr(k,o,c.next()),minValidityMs:s,cancellation:i===void 0?void 0:u.forSignal(i),instancesToAsk:m.selectFor(e[0].lock),maxReplyWaitMs:V(f,d?void 0:p)})}#c(e,t){let{resources:r}=e,o=new zs(this.#e,e,e.calledAtMs??t?.lost.lease.since.monotonicMs),s=async()=>{this.work.addAcquisition();try{let c=this.#t.create(o,e,t?.turn),u=await Nf(o,c,t?.lost),{attempts:m,waitedMs:f}=o,p={winningRound:u,turn:c.turn,attempts:m,waitedMs:f,wasUncontended:!1};return this.#u(e,p,c.channels)}finally{this.work.removeAcquisition()}},{reporter:i}=this.context;if(!i.hasSpans)return s();let a,l=()=>s().catch(c=>{if(a=c,e.isTry!==!0)throw c;return eh(c)}),d=c=>({outcome:c===void 0?"refused":"granted",token:c?.token??0,attempts:o.attempts});return i.span({operation:"acquire",resources:r,describe:d},l).then(c=>c??Promise.reject(a))}#u({resources:e,options:t,asyncContext:r},o,s){let{winningRound:i,turn:a,attempts:l,waitedMs:d,wasUncontended:c}=o,{reporter:u,cancellations:m}=this.context,{maxHoldMs:f}=t,p=new Ks(this.context,i,{resources:e,channels:s,turn:a,maxHoldMs:f,wasUncontended:c,asyncContext:r,owner:this.#n});return this.work.addLock(p),u.grants.report(()=>{let{value:k,token:R,remainingMs:U}=p;return{kind:"grant",resources:e,value:k,token:R,attempts:l,waitedMs:d,validityMs:U}}),this.#g(i),this.#r>=p.askedAtMs&&p.maintainer.confirm(),t.renew&&p.onEnd(dl(p,p.world)),m.isClosed?p.release().then(()=>Promise.reject(m.createClosedError(e))):new wr(p)}#m({resources:e,options:t}){let{reentrant:r,permits:o,shared:s,ttlMs:i,minValidityMs:a,signal:l}=t,d=r?this.#o?.find({resources:e,permits:o,isShared:s}):void 0;if(d===void 0)return;let c=new wr(d,{isNested:!0});return d.hasLessTimeThanNewLock(i)?d.extend({ttlMs:i,minValidityMs:a,...l!==void 0&&{signal:l}}).then(()=>c):Promise.resolve(c)}async#f(e,t,r){let{world:o,renew:s}=this.context.settings,{held:i,resources:a}=e;t.reentrant===!0&&!e.isNested&&(this.#o??=new Gs,this.#o.add(i,{resources:a,permits:t.permits??0,isShared:t.shared??!1}));let l=this.work.addCallback(i),d=(t.renew??s)&&!e.isNested?void 0:dl(i,o);try{return await Sf(e,o,r)}finally{d?.();try{i.isAbandoned||await e.release()}finally{this.work.removeCallback(l)}}}#h(e,t){let{turn:r}=e.params;this.shutdown.onLockEnded(e),this.work.removeLock(e),this.#g(e.winningRound),(t!=="released"||!r.yieldsToOthers())&&r.leave()}#k(e){this.#r=this.context.settings.world.monotonicMs();let t=this.work.listLocks().map(({maintainer:r})=>r);this.#n.watcher.onReconnect(e,t),this.#e.outage.wakeAll(),this.#e.recovery.onReconnect(e)}#y(){let{cancellations:e,sharedTimer:t}=this.context;return this.work.lockCount>0||e.hasWaitingCalls||t.hasOperations}#p(e,t,r){let o=st(t)?.value;o===void 0||this.#e.unreleasedLocks.mayContain(e.lock,o)||St(this.context.batchers[r],{resources:[e],value:o},this.context.settings.ttlMs)}#g(e){e.hasRefusal&&this.#e.recovery.recover(e.verdicts,e.claim.resources[0]?.lock??"")}};function eh(n){if(!(n instanceof x&&n.isContention))throw n}var vl=["ttlMs","label","maxHoldMs","signal"],Sl=class{#e;constructor(e,t={}){if(!Array.isArray(e))throw new TypeError("Redlock takes an array of clients: new Redlock([client])");if(new Set(e.map(oo)).size<e.length)throw new RangeError("the same client is listed twice: pass one client for each Redis server");let r=Af(t).world??pu(t.clock)??Io(e),o=Po(e).map((i,a)=>t.clock===void 0||i===e[a]?i:yu(i,t.clock,e.length)),s=()=>new In(o,r===void 0?t:{...t,world:r});this.#e=Ie()?new kr(s):s()}#t(e){return this.#e instanceof kr?this.#e.run(e):e(this.#e)}get quorum(){return this.#e.quorum}get counters(){return this.#e.counters}get instances(){return this.#e.instances}acquire(e,...t){try{return this.#t(r=>r.acquire(e,gr(An.acquire,t,r.context.settings)))}catch(r){return Promise.reject(r)}}async tryAcquire(e,...t){return this.#t(r=>r.tryAcquire(e,gr(An.tryAcquire,t,r.context.settings)))}async using(e,...t){let r=Rr("using",t.pop());return await this.#t(o=>o.using(e,gr(An.using,t,o.context.settings),r))}async tryUsing(e,...t){let r=Rr("tryUsing",t.pop());return this.#t(o=>{let s=gr(An.tryUsing,t,o.context.settings);return o.tryUsing(e,s,r)})}async runOnce(e,t,r){if(typeof t!="object"||t===null)throw new TypeError("runOnce needs { periodMs } as its second argument");return Ln(t,["periodMs","waitMs",...vl],"runOnce"),this.#t(o=>Of(o,ni(e),t,Rr("runOnce",r)))}elect(e,t,r={}){return Ln(r,["onError",...vl],"elect"),this.#t(o=>new Ns(o,ni(e),Rr("elect",t),r))}async adopt(e,...t){let[r={},o]=t,s=typeof r=="function"?{}:Ln(r,["waitMs","renew",...vl],"adopt"),i=typeof r=="function"?r:o;return i===void 0?this.#t(a=>a.adopt(e,s)):(ml(An.adopt,s),this.#t(a=>a.usingAdopted(e,s,Rr("adopt",i))))}async inspect(e,t={}){return this.#t(r=>Ef(r,ni(e),Ln(t,["slot"],"inspect")))}async forceRelease(e,t){if(t?.token===void 0)throw new TypeError("forceRelease needs { token }, the fencing token of the holder to remove: inspect() reports it");return this.#t(r=>Cf(r,ni(e),Ln(t,["token","slot"],"forceRelease")))}async close(e){Lf(e);let{drainMs:t,timeoutMs:r,waitForLocks:o}=e??{};await this.#e.close({...t!==void 0&&{drainMs:N("drainMs",t,0,ee)},...r!==void 0&&{timeoutMs:N("timeoutMs",r,0,ee)},waitForLocks:o===!0})}async[Symbol.asyncDispose](){await this.close()}};function wR(n,e={}){return new Fo(n,e)}function Rr(n,e){if(typeof e!="function")throw new TypeError(`${n} needs a callback, got ${typeof e}`);return e}function ni(n){if(typeof n!="string")throw new TypeError(`a lock name must be a string, got ${typeof n}`);return n}var xl={};mh(xl,{ExecutionError:()=>Me,LockError:()=>Sr,NO_QUORUM_MESSAGE:()=>Cr,ResourceLockedError:()=>Nn,UnconfirmedReleaseError:()=>Qt,createAlreadyExpiredError:()=>qn,createNoQuorumError:()=>Er,describeGrace:()=>Cl,statsOf:()=>xr});var El=Symbol.for("nodejs.util.inspect.custom"),th="[Redis client]",RR={value(){return this instanceof Map?Array.from(this.values(),n=>[th,n]):Array.from(this,()=>th)}};function vr(n){return Object.defineProperty(n,El,RR)}function nh(){return"[internal]"}var Nn=class n extends Error{static{pe(n,"ResourceLockedError")}constructor(e){super(e),this.name="ResourceLockedError"}},Me=class n extends Error{static{pe(n,"ExecutionError")}attempts;constructor(e,t,r){super(e,r),this.name="ExecutionError",this.attempts=t;let o=t;Object.defineProperty(this,"attempts",{get:()=>o,set:s=>{o=s}})}},Sr=class n extends Error{static{pe(n,"LockError")}attempts;constructor(e="Failed to lock the resource.",t=0,r){super(e,r),this.name="LockError",this.attempts=t}},Qt=class extends Error{constructor(e){super(`Redis hasn't confirmed the release of ${e.join(", ")}. tidelock keeps trying until the lock expires`),this.name="UnconfirmedRelease"}};function Er(n,e,t=""){return new Me(Cr+t,n.map(r=>Promise.resolve(r)),e===void 0?void 0:{cause:e})}var Cr="The operation was unable to achieve a quorum during its retry window.";function Cl(n,e){let t=Te(n,e);if(t===0)return"";let r=al(n,t);return r!==void 0?` ${r}.`:` Redis has restarted or failed over, and grants no locks during a grace period, for ${Math.ceil(t/1e3)} s more. ${il}.`}function qn(n){return new Me("Cannot extend an already-expired lock.",[],n===void 0?void 0:{cause:n})}function xr(n,e,t){let r=vr(new Set),o=vr(new Map);for(let s=0;s<e.length;s++){let i=e[s],a=n[s],l=vR(i,t);l!==void 0?o.set(a,l):(i.kind==="granted"||i.kind==="released")&&r.add(a)}return{membershipSize:n.length,quorumSize:Math.floor(n.length/2)+1,votesFor:r,votesAgainst:o}}function vR(n,e){switch(n.kind){case"granted":case"released":case"not-asked":return;case"unanswered":return"connectionError"in n?n.connectionError:void 0;case"held":case"lost":case"gone":return new Nn(`The operation was applied to: 0 of the ${e} requested resources.`);case"down":return n.cause;default:return n.connectionError??new Error(`Redis at ${n.instance}: ${Wn(n)}`)}}var Tl=Symbol("viewLock"),_e=Symbol("grant"),ce=class{redlock;resources;value;settings;token;constructor(e,t,r,o,s,i,a){if(this.redlock=e,this.resources=t,this.value=r,this.settings=i,typeof o=="number")return new Ct(e,t,r,o,s);if(a===void 0){this.token=jt(r).token,this.attempts=o,this.expiration=s;return}this.token=a.heldLock.token,this[_e]=a,Object.defineProperty(this,"attempts",SR),Object.defineProperty(this,"expiration",ER)}release(){return this.redlock.release(this)}extend(e){return this.redlock.extend(this,e)}unlock(e){return this.redlock.unlock(this,e)}[Yn](){return this.redlock?.[Tl]?.(Tr(this)?ri(this.redlock,this):this)}},SR={enumerable:!0,configurable:!0,get(){let n=this[_e];return n.attempts??=n.computeAttempts(),n.attempts}},ER={enumerable:!0,configurable:!0,get(){let n=this[_e],{remainingMs:e,nowMs:t}=n.heldLock;return e>0?Math.min(n.expiration,Math.ceil(t+e)+1):(n.expiration=Math.min(n.expiration,t-1),n.expiration)},set(n){this[_e].expiration=n}};function jt(n){let[,e,t]=/^(.+@.*)\|(\d+)$/.exec(n)??[];return e===void 0?{value:n,token:void 0}:{value:e,token:Number(t)}}var Ct=class{redlock;resource;value;attempts;attemptsRemaining;lock;constructor(e,t,r,o,s=0,i){this.attempts=s,this.redlock=e,this.resource=t,this.value=r??"",this.lock=i??new ce(e,[t].flat(),this.value,[],o)}get expiration(){return this.lock.expiration}set expiration(e){this.lock.expiration=e}get token(){return this.lock.token}unlock(e){return this.redlock.unlock(this,e)}extend(e,t){return Ml(this.redlock,this,e,t)}};Object.setPrototypeOf(Ct.prototype,ce.prototype);function Tr(n){return"resource"in n&&!("resources"in n)}function ri(n,{lock:e,resource:t,value:r,expiration:o}){let s=[t].flat();return e instanceof ce&&e.value===r&&JSON.stringify(e.resources)===JSON.stringify(s)?e:new ce(n,s,r,[],o)}function Ml(n,e,t,r){let o=`resource "${e.resource}"`,s=oi(n.extend(ri(n,e),Number(t)),a=>a===0?`Cannot extend lock on ${o} because the lock has already expired.`:`Exceeded ${a-1} attempts to lock the ${o}.`),i=a=>Object.assign(e,{lock:a,expiration:a.expiration});return Mr(s.then(i),r)}function oi(n,e){return n.catch(t=>{if(!(t instanceof Me))throw t;let r=t.message.startsWith(Cr)?t.message.slice(Cr.length):"";throw new Sr(e(t.attempts.length)+r,t.attempts.length,{cause:t})})}function Mr(n,e){return typeof e=="function"&&n.then(t=>e(null,t),t=>e(t)),n}import{EventEmitter as KR}from"node:events";var rh=6e4,xR=1e3,si=class{#e;#t;#n;#r;#o=hr;constructor({context:e,outage:t},r){let o=Math.max(...e.batchers.map(({instance:s})=>s.maxQueueMs?.()??rh));this.#e=e,this.#t=t,this.#n=e.settings.world,this.#r=this.#n.monotonicMs()+Math.min(o&&o*r,rh)}covers(e){let t=tt(e,this.#e.quorum);return t>0&&this.#n.monotonicMs()+t<=this.#r}async untilNextAttempt(e){let t=tt(e,this.#e.quorum),r=Math.min(Math.max(t,this.#o),xR);t<=hr&&(this.#o*=2);let o=this.#e.cancellations.forSignal(void 0);await T(this.#n,r+hr*this.#n.random(),o);let s=()=>j(this.#e)?0:this.#r-this.#n.monotonicMs();await this.#t.untilGracePoll({cancellation:o,remainingWaitMs:s})}};var TR=Object.freeze({driftFactor:.01,retryCount:10,retryDelay:200,retryJitter:100,automaticExtensionThreshold:500});function oh(n){let{tidelockPrefix:e}=n??{};e!==void 0&&Qn("tidelockPrefix",e);let t={...Vn(TR,n),...e!==void 0&&{tidelockPrefix:e}},r=n?.db;return r===void 0?t:{...t,db:Number.isInteger(r)&&r>=0&&r<=15?r:0}}function Vn(n,e){if(e==null||e===n)return n;let t=(i,a)=>typeof i=="number"?i:a,{restart:r=n.restart,quarantineNewServers:o=n.quarantineNewServers,label:s=n.label}=e;return{driftFactor:t(e.driftFactor,n.driftFactor),retryCount:t(e.retryCount,n.retryCount),retryDelay:t(e.retryDelay,n.retryDelay),retryJitter:t(e.retryJitter,n.retryJitter),automaticExtensionThreshold:t(e.automaticExtensionThreshold,n.automaticExtensionThreshold),...n.db!==void 0&&{db:n.db},...n.tidelockPrefix!==void 0&&{tidelockPrefix:n.tidelockPrefix},...(e.allowShardingProxy??n.allowShardingProxy)===!0&&{allowShardingProxy:!0},...r!==void 0&&{restart:r},...o!==void 0&&{quarantineNewServers:o},...typeof s=="string"&&{label:s}}}function xt({retryCount:n}){return n===-1?Number.POSITIVE_INFINITY:Math.max(Math.ceil(n),0)||0}function sh({retryDelay:n,retryJitter:e},t){return Math.max(1,n+(2*t-1)*e||0)}function ih({retryDelay:n,retryJitter:e}){let t=e>n?(n+e)**2/(4*e):n;return Math.max(1,t||0)}var MR=10,ii=class extends Z{},ai=class{#e;#t;#n;#r;#o;#s;#i=[];#a;#l=!1;#d=0;#c=0;#u=0;#m=0;#f;constructor(e,t,r,o){this.#e=e,this.#t=t,this.#n=t.locks.context.settings.world,this.#r=r,this.#o=o,this.#s=o.length===1?[String(o[0])]:[...new Set(o.map(String))].sort()}async acquire(e,t){if(li(e),this.#s.length===0)return this.#A("",e,t);if(this.#t.isCrossSlot(this.#s))throw Er([],new RangeError("the resources are in different hash slots: give them the same {hash tag}"));let r=xt(this.#r);this.#m=this.#n.monotonicMs();let o=r*this.meanDelayMs;for(let s=o;;)try{this.#t.isWorthProbingFirst&&await this.#h();let{held:i}=await this.#t.acquire(this.#s,e,s,this,this.#r.label);i.params.turn.leave();let a=String(this.#o[0]);return this.#r.allowShardingProxy!==!0&&this.#t.shardCheck.isNeeded(a)&&await this.#t.shardCheck.verify(a,i),(!i.params.wasUncontended||s<o)&&!this.#l&&this.#R(Math.min(this.#w(),r)),i.winningRound.hasRefusal&&this.#P(i),this.#_(i,t)}catch(i){if(!(i instanceof x))throw i;let a=await this.#k(i,s,o);if(a===void 0)throw await this.#S(i,e);s=a}}async#h(){let e=await this.#t.awaitReplies(this.#s);if(e===void 0){this.#f=void 0,this.#m=this.#n.monotonicMs();return}this.onRefusal(e);let[t,{votes:r}]=[this.#s,this.#t.locks.quorum];throw new x({resources:t,reason:"refused",verdicts:e,quorum:r,attempts:1})}async#k(e,t,r){if(this.#p)return;if(this.#b(e.verdicts))return await this.#f?.untilNextAttempt(e.verdicts),this.#m=this.#n.monotonicMs(),r;let o=xt(this.#r);if(e.isContention){let s=Math.max(this.#m,this.#t.stalledAtMs)+r-this.#n.monotonicMs();return s>lr&&this.#d<=o?s:t===0?void 0:0}if(this.#y(e.verdicts)&&this.#u++<MR&&(this.#f=void 0,await this.#t.awaitReplies(this.#s)===void 0))return this.#m=this.#n.monotonicMs(),r;if(!(this.#d>o||++this.#c>o))return t===0&&await this.#g(),0}#y(e){let t=(...o)=>e.filter(({kind:s})=>o.includes(s)).length,r=t("timed-out","unanswered");return r>0&&r+t("granted","released")>=this.#t.locks.quorum.votes}get#p(){return j(this.#t.locks.context)}async#g(){this.#p||await T(this.#n,this.delayMs(),this.#t.locks.context.cancellations.forSignal(void 0))}async#S(e,t){this.#R(xt(this.#r)+1),e.isContention&&this.#t.clients.length>1&&await this.#t.awaitPendingReleases(this.#s,t);let r=Cl(e.verdicts,this.#t.locks.quorum);return Er(this.#i,e,r)}#b(e){let{context:t}=this.#t.locks;return tt(e,t.quorum)===0?!1:(this.#f??=new si(this.#t.locks,xt(this.#r)+1),this.#f.covers(e))}get meanDelayMs(){return ih(this.#r)}delayMs(){return sh(this.#r,this.#n.random())}onRefusal(e){if(this.#l=this.#b(e),this.#l){this.#m=this.#n.monotonicMs();return}this.#y(e)||this.#d++,this.#a=this.#E(e),this.#R(Math.min(this.#w(),xt(this.#r)))}#w(){let e=Math.floor((this.#n.monotonicMs()-this.#m)/this.meanDelayMs);return this.#a===void 0?e:e+1}#R(e){if(this.#r.retryCount===-1||this.#i.length>=e)return;let t=this.#a??this.#v();for(;this.#i.length<e;)this.#i.push(t)}#v(){let{clients:e,locks:t}=this.#t,r=t.instances.map(o=>({instance:o,kind:"lost"}));return xr(e,r,this.#s.length)}async extend(e,t){li(t);let r=this.#x(e);for(let o=xt(this.#r);;){if(e.expiration<this.#n.nowMs())throw qn(r?.lossError);try{let s=this.#M(e,r,t);Ze(this.#t.locks.context);let i=await s;return e.expiration=0,i}catch(s){if(!(s instanceof x||s instanceof H))throw s;if(this.#L(s.verdicts),this.#y(s.verdicts)||o--,s instanceof H||o<0||this.#p)throw this.#O(s);await this.#g()}}}async release(e,t){let r=this.#n.nowMs(),o=this.#x(e),s=o!==void 0&&!o.isReleased,i=s?o.expiresAtMs:e.expiration;e.expiration=0;let a=s?o.release():this.#C(e);Ze(this.#t.locks.context);let l=t.add(a),d;try{d=await a}finally{t.remove(l)}let{wasHeld:c,verdicts:u}=d;if(c)return{attempts:[Promise.resolve(this.#E(u))],start:r};let m=r<i&&(!s||o.lossError?.reason==="released"),f=u.filter(({kind:p})=>p==="gone").length;if(!m||f>=Ke(this.#t.locks.quorum))throw this.#L(u),this.#O();return this.#T(e,{start:r,expiration:i},u)}async#T(e,{start:t,expiration:r},o){let{settings:s,quorum:i}=this.#t.locks.context,a=Math.max(t+V(s),r),l=xt(this.#r);for(let d=o;;{verdicts:d}=await this.#C(e)){let c=d.map(m=>m.kind==="gone"?{...m,kind:"released"}:m);if(c.filter(({kind:m})=>m==="released").length>=i.votes)return{attempts:[...this.#i,this.#E(c)].map(f=>Promise.resolve(f)),start:t};if(this.#L(c),this.#n.nowMs()>=a||this.#p||!this.#y(c)&&l--<=0)throw this.#O(new Qt(this.#s));await this.#g()}}async#C({value:e}){return this.#s.length===0?{wasHeld:!0,verdicts:[]}:this.#t.releaseRebuilt(this.#s,e)}async#M(e,t,r){if(t!==void 0)return await t.extendWithCheckedTtl(r),this.#_(t,e.settings);if(this.#s.length===0)return this.#A(e.value,r,e.settings);let{isWon:o,ballot:s,verdicts:i}=await this.#t.extendRebuilt(this.#s,jt(e.value).value,r),a=Math.floor(new Pn(this.#n,s).expiresAtMs);if(o)return new ce(this.#e,this.#o,e.value,[],a,e.settings);let[l,{quorum:d}]=[this.#s,this.#t.locks];throw i.filter(({kind:c})=>c==="lost").length>=Ke(d)?new H({resources:l,reason:"lost",atMs:this.#n.nowMs(),verdicts:i}):new x({resources:l,reason:"refused",verdicts:i,quorum:d.votes,attempts:1,action:"extend"})}#x(e){let t=e[_e]?.heldLock;if(t!==void 0)return t;let r=this.#t.locks.findHeld(jt(e.value).value);return JSON.stringify(r?.resources)===JSON.stringify(this.#s)?r:void 0}#_(e,t){let o={heldLock:e,computeAttempts:()=>{let s=xr(this.#t.clients,e.verdicts,this.#s.length);return[...this.#i,s].map(i=>Promise.resolve(i))},expiration:Math.floor(e.expiresAtMs),[El]:nh};return new ce(this.#e,this.#o,`${e.value}|${e.token}`,[],0,t,o)}#A(e,t,r){let o=t-cr(this.#t.locks.context,t),s=Math.floor(this.#n.nowMs()+o);return new ce(this.#e,this.#o,e,[],s,r)}#L(e){let t=this.#E(e);this.#r.retryCount!==-1&&this.#i.push(t)}#P(e){try{this.#E(e.verdicts)}catch(t){throw e.release(),t}}#E(e){let t=xr(this.#t.clients,e,this.#s.length);if(t.votesAgainst.size===0)return t;for(let r of t.votesAgainst.values())this.#e.listenerCount("error")>0&&this.#e.emit("error",r),r instanceof Nn||this.#e.emit("clientError",r);return t}#O(e){return Er(this.#i,e)}};function li(n){if(!Number.isSafeInteger(n))throw new Error("Duration must be an integer value in milliseconds.");if(n<ve)throw new Me(`Duration must be at least ${ve} milliseconds, got ${n}.`,[])}var _l=8,_R=32,OR="This Redis is a proxy in front of several shards, where tidelock/node-redlock and the redlock package wouldn't see each other's locks. If no process uses that package, set allowShardingProxy: true.",di=class{#e;#t=new Set;#n=!1;constructor(e){this.#e=e}isNeeded(e){return this.#t.size>_l||this.#t.has(e)?!1:!this.#e.batchers.every(({isSharded:t})=>t)}async verify(e,t){let{settings:r,quorum:o}=this.#e,{claim:s,resources:i}=t,a=this.#t.size===_l&&!this.#n;a&&(this.#n=!0);let l=Array.from({length:a?_R:0},()=>r.prefix+r.world.randomName(8)),d=Pe(s,Math.max(1,t.holder.deadline.keyTtlMs)),c=await Promise.all([e,...l].map(k=>le.runConfirmation(this.#e,{...d,firstKey:k})));a&&(this.#n=!1);let u=c.find(({isWon:k})=>!k)?.verdicts;u===void 0&&(a||this.#t.size<_l)&&this.#t.add(e);let m=t.winningRound.verdicts;if(!t.isHeld)throw await t.release(),new x({resources:i,reason:"too-late",verdicts:m,quorum:o.votes,attempts:1});if(u===void 0)return;let f=u.some(({kind:k},R)=>k==="lost"&&m[R]?.kind==="granted"),{wasHeld:p}=await t.release();throw p&&f?new Me(OR,[]):new x({resources:i,reason:"refused",verdicts:u,quorum:o.votes,attempts:1})}};var AR="tidelock:",LR=.25,PR=250,IR=60,ci=class{locks;clients;shardCheck;#e;#t=new Map;#n;#r;constructor(e,t,{options:r,safeguardOverrides:o}){let{driftFactor:s,db:i,restart:a,quarantineNewServers:l,tidelockPrefix:d=AR}=t,c=Io(e),u=Po(e.map(WR));this.clients=e,this.#e=BR(e,u);let m=e.map(f=>i??DR(f));if(i===void 0)for(let f of m)f!==0&&hu(f);this.locks=new In(VR(u,m),{prefix:d,spareAfterMs:0,clockRateBound:Math.min(Math.max(s/2,0),LR),...a!==void 0&&{restart:a},...l!==void 0&&{quarantineNewServers:l},...c!==void 0&&{world:c},...r},{failsFast:!1,keyPrefix:this.#e,scripts:FR(Yo()),...o},{naming:"plain",database:i}),this.shardCheck=new di(this.locks.context),this.#n={...Ne(this.locks.context.settings,{}),awaitsSlowReplies:!0,waitsOutGrace:!1}}acquire(e,t,r,o,s){let i=s===void 0?this.locks.context.settings.label:zr(s),a=e.map(d=>this.#a(d)),l=this.#n;return(l.ttlMs!==t||l.waitMs!==r||l.label!==i)&&(this.#n={...l,ttlMs:t,waitMs:r,label:i}),this.locks.acquireValidated({resources:e,keys:a,options:this.#n,retryPolicy:o,asyncContext:dn()})}async awaitPendingReleases(e,t){let{context:r}=this.locks,o=this.#s(e);await at(r,{request:o,ttlMs:t,parse:()=>!0,isEnough:()=>!1}),await r.endOfTurn.whenDrained()}get isWorthProbingFirst(){let{context:e}=this.locks;return vt(e)&&e.batchers.every(({instance:t})=>t.maxQueueMs?.()===void 0)}awaitReplies(e){let t=this.locks.context.batchers.map(o=>o.restartRecordKeyFor(e[0]??"")).join(" "),r=this.#t.get(t)??this.#o(e).finally(()=>this.#t.delete(t));return this.#t.set(t,r),r}async#o(e){let{context:t}=this.locks,{batchers:r,quorum:o,settings:s,cancellations:i}=t,a=this.#s(e),[l,d]=[new Set,new Map],c=()=>l.size>=o.votes||d.size>o.mayBeSilent,u=()=>{},m={onWake:k=>(u=k,()=>{})},f=(k,R)=>{g(k)?d.set(R,k):l.add(R),c()&&u()};for(let k=0;!c()&&!j(t);k++){if(k%IR===0)for(let R of r)R.send(a,f);await T(s.world,PR,i.forSignal(void 0),m)}if(l.size>=o.votes)return;let p=r.map(({instance:k},R)=>{let U=d.get(R);return an(k,U===void 0?{kind:"unanswered"}:{kind:"down",cause:U})});return ds(t,p)}get stalledAtMs(){let{batchers:e,quorum:t}=this.locks.context;return e.map(({health:r})=>r.timedOutAtMs??Number.NEGATIVE_INFINITY).sort((r,o)=>o-r)[t.mayBeSilent]}isCrossSlot(e){return e.length<2||!this.locks.context.hasCluster?!1:new Set(e.map(t=>this.#l().slotOf(t))).size>1}extendRebuilt(e,t,r){let o=Pe(this.#i(e,t),r);return le.runConfirmation(this.locks.context,o)}releaseRebuilt(e,t){let{context:r}=this.locks,{ttlMs:o,world:s}=r.settings,{value:i,token:a}=jt(t),l=this.#i(e,i),d=a===void 0?Pe(l,0):L(l,"waiters",o,1);return Us(r,{request:d,ttlMs:o,askedInstances:r.allInstances,nowMs:s.monotonicMs(),isLockValid:!0})}viewRebuilt(e){let{context:t}=this.locks,r=[...new Set(e.resources)].sort(),{value:o}=jt(e.value);return{kind:"exclusive",resources:r,value:o,isHeld:()=>e.expiration>=t.settings.world.nowMs(),confirm:()=>Ui(t,this.#i(r,o).resources,o)}}#s(e){let t=this.locks.context.settings.world.randomName(16);return Pe(this.#i(e,t),0)}#i(e,t){return{resources:e.map(r=>this.#a(r)),value:t}}#a(e){let{prefix:t}=this.locks.context.settings,r=this.#e+e,o=re(t,r);if(r===""||r.includes("{")||r.includes("}")){let l=this.#l(),d=l.slotOf(e);l.slotOf(o.tokenCounter)!==d&&(o=re(`${t}slot:`,`{${l.tagOf(d)}}${r}`))}let{tokenCounter:s,queue:i,tombstonePrefix:a}=o;return{resource:e,lock:e,tokenCounter:s,queue:i,tombstonePrefix:a,channel:i}}#l(){return this.#r??=new tn(this.locks.context.settings.prefix,this.#e),this.#r}},NR={next:new WeakMap,quorums:[]};function Ol(n,e,t){if(Ie())return new ci([...n],e,t??{});let r=NR;for(let c of n)r=r.next.get(c)??qR(r,c);let{driftFactor:o,db:s,restart:i,quarantineNewServers:a,tidelockPrefix:l}=e;for(let c=0;c<r.quorums.length;c++){let u=r.quorums[c];if(u.driftFactor===o&&u.db===s&&u.restart===i&&u.quarantineNewServers===a&&u.tidelockPrefix===l)return u.quorum}let d=new ci([...n],e,t??{});return r.quorums.push({driftFactor:o,db:s,restart:i,quarantineNewServers:a,tidelockPrefix:l,quorum:d}),d}function qR(n,e){if(Object(e)!==e)throw new TypeError(`Redlock needs Redis clients, got ${String(e)}`);let t={next:new WeakMap,quorums:[]};return n.next.set(e,t),t}function VR(n,e){return n.map((t,r)=>{if(n.every(({name:i},a)=>i!==t.name||e[a]===e[r]))return t;let{subscribe:o,...s}=t;return{...s,name:`${t.name}/${e[r]}`}})}function FR(n){let{release:e,unlock:t}=n;return{...n,release:{...e,startsWithEval:!0},unlock:{...t,startsWithEval:!0}}}function DR({options:n}){return n!==void 0&&"db"in n&&Number(n.db)||0}function BR(n,e){let t=new Set(n.map(({options:r})=>r?.keyPrefix??""));if(t.size===1)return[...t].join("");if(e.some(({isCluster:r})=>r===!0))throw new RangeError("if a client is a Cluster, all clients must have the same keyPrefix");return""}function WR(n){return"internal_send_command"in n?D(Ce(([t,...r])=>new Promise((o,s)=>n[t==="EVAL"?"eval":"evalsha"]?.(r,(i,a)=>i?s(i):o(a))),()=>ie(n))):n}var UR=5,ui=class{#e;#t;#n;#r;#o;#s;#i;#a=!1;constructor(e,t,r,o){let s=e.lock[_e]?.heldLock;this.#e=e,this.#t=t,this.#n=r,this.#r=o,this.#o=Ds(void 0,()=>s?.isHeld),this.#s=s?.onEnd(()=>this.#c(qn(s.lossError))),s?.isHeld===!1?this.#c(qn(s.lossError)):this.#l()}get signal(){return this.#o.signal}stop(){this.#a=!0,this.#i?.cancel(),this.#s?.()}#l(){if(this.#a)return;let e=Math.max(this.#u()-this.#r,UR);this.#i=this.#t.setTimer(()=>{this.#d()},e,{keepsAlive:!0})}async#d(){try{this.#e.lock=await this.#e.lock.extend(this.#n),this.#e.extensions++}catch(e){this.#u()<=0&&this.#c(We(e))}this.#l()}#c(e){this.#a||(this.stop(),this.signal.error=e,this.#o.abort(e))}#u(){return this.#e.lock.expiration-this.#t.nowMs()}};var HR=["acquireScript","extendScript","releaseScript","lockScript","unlockScript"],GR=100,_r=Symbol("releases"),Tt=class extends KR{clients;settings;[_r]=new ii;constructor(e,t={},r={}){if(super(),this.on("error",()=>{}),this.clients=vr(new Set(e)),this.clients.size===0)throw new Error("Redlock must be instantiated with at least one redis client.");let o={...t,...r},s=HR.find(i=>o[i]!==void 0);if(s!==void 0)throw new TypeError(`${s} isn't supported: fencing tokens and restart detection need tidelock's own scripts`);this.settings=oh(t),Object.assign(this,{servers:[...this.clients]});for(let i of["servers",_r])Object.defineProperty(this,i,{enumerable:!1})}acquire(e,t,r){return typeof e=="string"||typeof r=="function"?this.lock(e,t,r):mi(this,e,r,o=>o.acquire(t,r))}extend(e,t,r){return Tr(e)?Ml(this,e,t,r):mi(this,e.resources,r??e.settings,o=>o.extend(e,t))}release(e,t){return Tr(e)?this.unlock(e,t):mi(this,e.resources,t??e.settings,r=>r.release(e,this[_r]))}async using(e,t,r,o){li(t);let s=Vn(this.settings,typeof r=="function"?void 0:r),i=o??r;if(typeof i!="function")throw new Error("INVARIANT: routine is not a function.");if(s.automaticExtensionThreshold>t-GR)throw new Error("A lock `duration` must be at least 100ms greater than the `automaticExtensionThreshold` setting.");let a={lock:await this.acquire(typeof e=="string"?[e]:e,t,s),extensions:0},l=a.lock[_e]?.heldLock.world??new G,d=new ui(a,l,t,s.automaticExtensionThreshold),c;try{c=await i(d.signal,a)}catch(u){throw d.stop(),await a.lock.release().catch(()=>{}),u}d.stop();try{await a.lock.release()}catch(u){if(!(Object(u).cause instanceof Qt))throw u}return c}quit(e){return Mr((async()=>(this[_r].size>0&&await Promise.allSettled(this[_r].toArray()),Promise.all([...this.clients].map(r=>r.quit?.()))))(),e)}lock(e,t,r){return this.lockWithOptions(e,t,{},r)}lockWithOptions(e,t,r,o){let s=oi(mi(this,[e].flat(),r,a=>a.acquire(Number(t),r)),a=>`Exceeded ${Math.max(a-1,0)} attempts to lock the resource "${e}".`),i=a=>{let{resources:l,value:d,expiration:c,attempts:u}=a,m=Vn(this.settings,r).retryCount-u.length,f=new Ct(this,[...l],d,c,u.length,a);return Object.assign(f,{attemptsRemaining:m})};return Mr(s.then(i),o)}acquireWithOptions(...e){return this.lockWithOptions(...e)}unlock(e,t){let r=Tr(e)?ri(this,e):e,o=oi(this.release(r),()=>`Unable to fully release the lock on resource "${r.resources}".`);return Mr(o.then(()=>{}),t)}[Tl](e){let t=e[_e]?.heldLock;return t!==void 0?Jr(t):Ol(this.clients,Vn(this.settings,e.settings)).viewRebuilt(e)}};function mi(n,e,t,r){try{let o=Vn(n.settings,t),s=Ol(n.clients,o);return r(new ai(n,s,o,e))}catch(o){return Promise.reject(o)}}var{ExecutionError:$R,LockError:QR,ResourceLockedError:jR}=xl;Object.assign(Tt,{default:Tt,Redlock:Tt,Lock:ce,Lock4:Ct,ExecutionError:$R,LockError:QR,ResourceLockedError:jR});export{Tt as DropIn,ce as DropInLock,ta as LOCK_CHANNELS,H as LockLost,x as LockUnavailable,Hi as MemoryFence,Jt as OutcomeUnknown,Sl as Redlock,ji as SqlFence,ne as StaleToken,Sp as openTelemetry,hi as quorumOf,wR as redisFence,gp as transactionFence};
