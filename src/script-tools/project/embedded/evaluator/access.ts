@@ -156,13 +156,20 @@ export function isPatternEnd(tokens: readonly Token[], close: number): boolean {
   );
 }
 
+/** Whether an expression has the delimiters of an array element or a property value. A call's middle argument has them too. */
+export function isListItem({ tokens, start, end }: Omit<Access, 'path'>): boolean {
+  return (
+    /^(?:[[{,:]|\.\.\.)$/.test(textOf(tokens[start - 1]) ?? '') && /^[,\]}]$/.test(textOf(tokens[end]) ?? '')
+  );
+}
+
 /** Whether an expression is the target of an assignment, `delete` or a loop, directly or inside a destructuring pattern. */
 export function isAssigned({ tokens, start, end }: Omit<Access, 'path'>): boolean {
   const before = textOf(tokens[start - 1]) ?? '';
   const after = textOf(tokens[end]) ?? '';
   if (/^(?:\+\+|--|delete)$/.test(before) || ASSIGNMENT_OPERATORS.test(after)) return true;
   if (after === 'of' || (after === 'in' && textOf(tokens[start - 2]) === 'for')) return true;
-  if (!/^(?:[[{,:]|\.\.\.)$/.test(before) || !/^[,\]}]$/.test(after)) return false;
+  if (!isListItem({ tokens, start, end })) return false;
   const open = findEnclosingBracket(tokens, start);
   if (open < 0 || textOf(tokens[open]) === '(') return false;
   const outerEnd = indexAfterClosingBracket(tokens, open);

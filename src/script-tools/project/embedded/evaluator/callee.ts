@@ -7,7 +7,7 @@ import {
   listItemStarts,
   parametersIn,
 } from '../source/token-range.ts';
-import { type Access, isProperty, readLiteralKey } from './access.ts';
+import { type Access, isListItem, isProperty, readLiteralKey } from './access.ts';
 import { isBinding } from './binding.ts';
 
 const READING_FUNCTIONS =
@@ -28,15 +28,11 @@ function findPackage(module: SourceModule, name: string): string | undefined {
 
 /** Whether an expression is passed to a function that only reads it, directly or inside an object or array literal. */
 export function isPassedToReader(module: SourceModule, access: Access): boolean {
-  const { tokens, start, end } = access;
+  const { tokens, start } = access;
   const callee = findCall(access)?.callee;
   if (callee !== undefined)
     return READING_FUNCTIONS.test(callee) || READING_PACKAGES.test(findPackage(module, callee) ?? '');
-  if (
-    !/^(?:[[{,:]|\.\.\.)$/.test(textOf(tokens[start - 1]) ?? '') ||
-    !/^[,\]}]$/.test(textOf(tokens[end]) ?? '')
-  )
-    return false;
+  if (!isListItem(access)) return false;
   const open = findEnclosingBracket(tokens, start);
   const after = indexAfterClosingBracket(tokens, open);
   return (

@@ -18,6 +18,7 @@ import {
   findDeclaredName,
   isAssigned,
   isImportOrExport,
+  isListItem,
   isNewInstance,
   isPatternEnd,
   isProperty,
@@ -107,7 +108,7 @@ export function findChangesAt(
   if (alias !== undefined && !isCopied) return followAlias(module, alias, path, aliases);
   return [
     isCopied ? escapeAt(module, use, [...path, undefined]) : { ...escapeAt(module, use, path), call },
-    ...followEscape(module, access, aliases).filter(isMutation),
+    ...followEscape(module, access, call, aliases).filter(isMutation),
   ];
 }
 
@@ -115,16 +116,16 @@ export function findChangesAt(
 function followEscape(
   module: SourceModule,
   { tokens, start, end, path }: Access,
+  call: Call | undefined,
   aliases: Set<number>,
 ): readonly Change[] {
   const before = textOf(tokens[start - 1]) ?? '';
   const target = { tokens, index: start - 2 };
-  const call = findCall({ tokens, start, end, path });
   const parameter = call && findParameter(module, call, offsetOf(target));
   if (parameter !== undefined) return followAlias(module, parameter, path, aliases);
   if (before === '=') return followAlias(module, target, path, aliases);
   if (before === 'of') return followAlias(module, target, [...path, undefined], aliases);
-  if (!/^(?:[[{,:]|\.\.\.)$/.test(before) || !/^[,\]}]$/.test(textOf(tokens[end]) ?? '')) return [];
+  if (!isListItem({ tokens, start, end })) return [];
   const open = findEnclosingBracket(tokens, start);
   if (open < 0 || textOf(tokens[open]) === '(') return [];
   const literal = { tokens, index: open };
