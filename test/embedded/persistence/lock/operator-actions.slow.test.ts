@@ -19,7 +19,8 @@ const CLEAN_UPS = [
   'find data -mindepth 1 -type d -empty -delete',
   "find data -type f \\( -name '.*' -o -name '*.lock' -o -name 'temp-*' -o -empty \\) ! -name '*.aof' -delete",
   'find data -exec touch -t 200101010000 {} + && chmod -R go-rwx data',
-  'find tmp -mindepth 1 -delete',
+  // Retries, because `find` fails if the server writes its V8 code cache at the same moment.
+  'for _ in $(seq 100); do find tmp -mindepth 1 -delete && exit; sleep 0.1; done; exit 1',
 ];
 
 /** Each of these copies `data` to the directory that it is named after. */
