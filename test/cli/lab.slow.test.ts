@@ -1,5 +1,5 @@
 /** The `lab` subcommands as users run them. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { buildCommandLine, type CommandLine } from '../support/cli/command-line.ts';
@@ -22,7 +22,7 @@ describe.each([
     ['crashes', 'typo', /crashed with seed 1.*\nReferenceError: typo is not defined\n +at .*index\.js:1/],
     ['never acquires a lock', "throw new Error('no quorum')", /never acquired a lock .* no quorum/],
   ])('exits with code 1 if it %s', async (_, body, reason) => {
-    const project = mkdtempSync(file('project-'));
+    const project = createTemporaryDirectory();
     const library = join(project, 'node_modules/redlock4');
     mkdirSync(library, { recursive: true });
     writeFileSync(join(library, 'package.json'), '{ "version": "4.0.0" }');

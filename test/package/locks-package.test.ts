@@ -1,13 +1,14 @@
 /** Tests tidelock-redlock, alone and beside tidelock. The programs in locks/ contain their own assertions. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import ts from 'typescript';
-import { beforeAll, describe, expect, inject, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { readLuaFragments, readShippedLua } from '../../build/lua-text.ts';
 import { findOnPath } from '../support/installed.ts';
 import { filesBelow, ROOT, readProjectFile } from '../support/project-files.ts';
 import { RedisProcess } from '../support/redis/redis-process.ts';
+import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 import { APP, run, tool, write } from './run.ts';
 
 const INSTALLED = tool('tidelock-redlock');
@@ -83,7 +84,7 @@ describe('the package', () => {
 
   it('sends Redis the same lock scripts as tidelock', async () => {
     // The package doesn't export this function, so load a copy that does.
-    const copy = join(mkdtempSync(join(inject('directory'), 'locks-scripts-')), 'shared.mjs');
+    const copy = join(createTemporaryDirectory(), 'shared.mjs');
     const code = readFileSync(join(INSTALLED, 'dist/shared.js'), 'utf8');
     writeFileSync(copy, `${code}\nexport default loadScripts;`);
     const { default: loadScripts } = await import(pathToFileURL(copy).href);
@@ -104,7 +105,7 @@ describe('the package', () => {
 
 describe.skipIf(!findOnPath('redis-server'))('on redis-server', () => {
   it("the README's sample runs without tidelock, and without code generation", async () => {
-    const directory = mkdtempSync(join(inject('directory'), 'locks-alone-'));
+    const directory = createTemporaryDirectory();
     cpSync(INSTALLED, join(directory, 'node_modules/tidelock-redlock'), { recursive: true });
     const [, sample = ''] = /```js\n(.*?)```/s.exec(readProjectFile(join(INSTALLED, 'README.md'))) ?? [];
     const ioredis = pathToFileURL(tool('ioredis/built/index.js'));
@@ -120,7 +121,7 @@ describe.skipIf(!findOnPath('redis-server'))('on redis-server', () => {
   });
 
   it("the README's command generates typed scripts that run without tidelock", async () => {
-    const directory = mkdtempSync(join(inject('directory'), 'scripts-alone-'));
+    const directory = createTemporaryDirectory();
     const [, command = ''] =
       /`npx tidelock (bundle .*?)`/.exec(readProjectFile(join(INSTALLED, 'README.md'))) ?? [];
     cpSync(INSTALLED, join(directory, 'node_modules/tidelock-redlock'), { recursive: true });

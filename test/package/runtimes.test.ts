@@ -1,12 +1,13 @@
 /** The installed packages in Bun, Deno and Cloudflare Workers. The programs in runtimes/ contain the assertions. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, inject, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { findOnPath } from '../support/installed.ts';
 import { ROOT } from '../support/project-files.ts';
 import { RedisProcess } from '../support/redis/redis-process.ts';
 import { isInstalled, RUNTIME_PATHS, runOffline } from '../support/runtimes.ts';
+import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 import { BARE, withLocksPackage } from './run.ts';
 
 /** The whole package is ten times as large. */
@@ -25,7 +26,7 @@ const PROGRAMS = join(ROOT, 'test/package/runtimes');
 
 /** Returns a new directory with the programs, after `rewrite` has changed their imports. */
 function createProject(rewrite: (source: string) => string): string {
-  const directory = mkdtempSync(join(inject('directory'), 'runtimes-'));
+  const directory = createTemporaryDirectory();
   const copy = (from: string, path: string) =>
     cpSync(join(from, path), join(directory, path), { recursive: true });
   for (const name of readdirSync(PROGRAMS))

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 const directories: string[] = [];
 
 /** Creates an empty directory, which is removed after the test file's last hook. */
-export function createTemporaryDirectory(prefix = 'tidelock-test-'): string {
-  const directory = mkdtempSync(join(tmpdir(), prefix));
+export function createTemporaryDirectory(prefix = 'tidelock-test-', parent = tmpdir()): string {
+  const directory = mkdtempSync(join(parent, prefix));
   directories.push(directory);
   return directory;
 }

@@ -1,6 +1,6 @@
 /** `tidelock serve redis.conf`: reads, applies and rewrites existing configuration files. */
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
@@ -151,7 +151,7 @@ primaryauth "voil\u00e0"
   });
 
   it('with cluster-enabled starts a single-node cluster that keeps its ID and slots across restarts', async () => {
-    const data = mkdtempSync(join(dir, 'node-'));
+    const data = createTemporaryDirectory();
     const path = file('node.conf', `cluster-enabled yes\ncluster-config-file n1.conf\ndir ${data}\n`);
     const first = await serve(path, '--port', '0');
     await running[0]?.waitForOutput(/cluster-enabled: this is a single-node cluster/);

@@ -3,7 +3,7 @@
  * description of the run.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
@@ -16,6 +16,7 @@ import { BrokenPromise, lockSafetySuite } from '../../../src/test-tools/lab/suit
 import { buildCommandLine } from '../../support/cli/command-line.ts';
 import { plainLock } from '../../support/lab/plain-lock.ts';
 import { RUN_FROM_SOURCE_FLAGS } from '../../support/source/option.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 lockSafetySuite(tidelockAdapter(), { seeds: 5, runner: { describe, it } });
 
@@ -195,20 +196,16 @@ const BUILT = dirname((await buildCommandLine()).path);
 
 /** Writes a test file and passes its path to `act`. */
 function withTestFile<Result>(body: string, act: (file: string) => Result): Result {
-  const directory = mkdtempSync(join(ROOT, 'node_modules/.cache-suite-'));
-  try {
-    const file = join(directory, 'suite.test.mjs');
-    writeFileSync(
-      file,
-      `import { describe, it } from 'node:test';
+  const directory = createTemporaryDirectory('.cache-suite-', join(ROOT, 'node_modules'));
+  const file = join(directory, 'suite.test.mjs');
+  writeFileSync(
+    file,
+    `import { describe, it } from 'node:test';
 import { lockSafetySuite, tidelockAdapter } from '${join(BUILT, 'lab.js')}';
 import { plainLock } from '${ROOT}test/support/lab/plain-lock.ts';
 ${body}\n`,
-    );
-    return act(file);
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  );
+  return act(file);
 }
 
 /** Runs a test file in a separate test runner, independent of this one, and returns its output. */

@@ -2,14 +2,15 @@
  * Applications that create their own client can be explored unmodified, because `load` reloads their modules for each
  * call.
  */
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
 import { canCreateLinks } from '../../../support/platform.ts';
 import { ROOT } from '../../../support/project-files.ts';
 import { messageOf, oneSeat as setup } from '../../../support/race/reserve.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 interface App {
   reserve(passenger: string): Promise<boolean>;
@@ -53,8 +54,7 @@ it.each(['alias.ts', 'await.ts', 'loop.ts', 'injection.ts'])(
   async (name) => {
     // Without a link to node_modules, the project has to be inside the checkout.
     const isLinked = canCreateLinks('junction');
-    const directory = mkdtempSync(join(isLinked ? tmpdir() : ROOT, 'tidelock-load-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = createTemporaryDirectory('tidelock-load-', isLinked ? tmpdir() : ROOT);
     if (isLinked) symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'), 'junction');
     for (const [file, text] of Object.entries(PROJECT)) writeFileSync(join(directory, file), text);
     const take = (app: { take(): unknown }) => app.take();
