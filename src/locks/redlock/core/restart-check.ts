@@ -319,6 +319,8 @@ export class RestartCheck {
     onResult?: (result: CheckResult) => void,
   ): Promise<CheckResult | Error> {
     const { script, layoutArgs, restartPolicy, signal, world } = this.#context;
+    // A closed client no longer tracks reconnects, so its check could start too short a grace period.
+    if (signal.aborted) return Promise.resolve(toError(signal.reason));
     const seen = this.#lastChecks.get(record);
     const last =
       seen?.isComplete === true ? seen : (this.#instance.lastSeenRestartRecords?.get(record) ?? seen);

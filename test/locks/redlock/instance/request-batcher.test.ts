@@ -7,6 +7,7 @@ import type { Request } from '../../../../src/locks/redlock/core/request.ts';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import { RequestBatcher } from '../../../../src/locks/redlock/instance/request-batcher.ts';
 import { SharedTimer } from '../../../../src/locks/redlock/scheduling/shared-timer.ts';
+import { flushPending } from '../../../support/redlock/quorum.ts';
 import { tagReply } from '../../../support/redlock/reply-tag.ts';
 
 const NONE = { args: [] };
@@ -84,6 +85,26 @@ describe('RequestBatcher', () => {
       expect(calls.slice(1).map(({ keys }) => keys.length)).toEqual(sizes);
     },
   );
+
+  it.each([
+    ['unchecked', new Error('the locks are closed')],
+    ['ok', ['ok']],
+  ])('sends no restart check and no retry if the reply %s arrives after close', async (reply, expected) => {
+    let reconnect = () => {};
+    let replyLate = (_reply: string) => {};
+    const lateReply = new Promise((resolve) => (replyLate = resolve));
+    const { batcher, calls } = recordingBatcher(
+      ({ script }) => (script === 'check' ? 'checked both abc 0 0 -' : lateReply),
+      { onReconnect: (listener) => (reconnect = listener) },
+    );
+    const answer = ask(batcher, { script: 'share', keys: ['a'], args: [] });
+    await flushPending();
+    await batcher.close();
+    reconnect();
+    replyLate(reply);
+    expect(await answer).toEqual(expected);
+    expect(calls.map(({ script }) => script)).toEqual(['check', 'share']);
+  });
 
   it('sends all requests of one tick in one call, and gives each its own answer', async () => {
     const { batcher, calls } = recordingBatcher(({ args }) =>
