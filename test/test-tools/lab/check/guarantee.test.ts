@@ -4,7 +4,7 @@ import { CHECKERS } from '../../../../src/test-tools/lab/check/check-run.ts';
 import { buildRunFacts, IncoherentHistory } from '../../../../src/test-tools/lab/check/facts/run-facts.ts';
 import type { PromiseName } from '../../../../src/test-tools/lab/check/guarantee/violation.ts';
 import type { LabEvent } from '../../../../src/test-tools/lab/history/event.ts';
-import { ALL_GUARANTEES } from '../../../support/lab/history.ts';
+import { ALL_GUARANTEES, STRICT_ASSUMPTIONS } from '../../../support/lab/history.ts';
 import {
   end,
   healed,
@@ -485,9 +485,10 @@ const ROWS: readonly Row[] = [
   ],
 ];
 
-function violationMessages(promise: PromiseName, events: Row[2]): readonly string[] {
+function violationMessages(promise: PromiseName, events: Row[2], dataLoss = 0): readonly string[] {
   const checker = CHECKERS.find((one) => one.guarantee === promise);
-  const facts = buildRunFacts(historyFromEvents(events, { promises: ALL_GUARANTEES }));
+  const assumptions = { ...STRICT_ASSUMPTIONS, amnesia: dataLoss };
+  const facts = buildRunFacts(historyFromEvents(events, { promises: ALL_GUARANTEES, assumptions }));
   return checker?.appliesTo(facts) ? [...checker.findViolations(facts)].map(({ sentence }) => sentence) : [];
 }
 
@@ -505,6 +506,35 @@ describe.each([...new Set(ROWS.map(([promise]) => promise))])('the %s guarantee'
     const sentences = violationMessages(promise, events);
     expect(sentences).toHaveLength(says === undefined ? 0 : 1);
     if (says !== undefined) expect(sentences[0]).toMatch(says);
+  });
+});
+
+describe('the deadline guarantee, if one instance may lose data,', () => {
+  const held = [a.acquire(0), a.granted(10, 80), end(99)];
+  const losesRenewal = (instance: string) => [promote(instance, 30, []), ...a.keys(30, 50, [instance])];
+
+  it('is kept if that instance loses a renewal', () => {
+    const events = [held, a.keys(5, 90), losesRenewal('i1')];
+    expect(violationMessages('deadline', events, 1)).toEqual([]);
+    expect(violationMessages('deadline', events, 0)).toHaveLength(1);
+  });
+
+  it.each<[string, Row[2]]>([
+    ['two instances lose a renewal', [a.keys(5, 90), losesRenewal('i1'), losesRenewal('i2')]],
+    [
+      'the lost renewal was too short anyway',
+      [a.keys(5, 70, ['i1']), a.keys(5, 90, ['i2']), losesRenewal('i1')],
+    ],
+    [
+      'the library shortens the TTL after a failover',
+      [a.keys(5, 90), promote('i1', 30, []), a.keys(31, 50, ['i1'])],
+    ],
+    [
+      'the only key left is one that was lost and stored again',
+      [a.keys(5, 90, ['i1']), a.keys(5, 50, ['i2']), loseData('i1', 30), a.keys(40, 90, ['i1'])],
+    ],
+  ])('is broken if %s', (_, events) => {
+    expect(violationMessages('deadline', [held, ...events], 1)).toHaveLength(1);
   });
 });
 

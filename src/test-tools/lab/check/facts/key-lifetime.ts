@@ -7,6 +7,8 @@ import type { Span } from './span.ts';
 export interface KeyLifetime extends Span {
   /** Set if another client has extended the TTL that the owner last set: that client, and when the key was due to expire. */
   readonly foreignRenewal?: { readonly by: string; readonly dueAtUs: number } | undefined;
+  /** Set if a data loss has undone a renewal: when the key would have expired otherwise. */
+  readonly lostRenewalUntilUs?: number;
   readonly instance: string;
   readonly key: string;
   readonly owner: string;
@@ -18,6 +20,9 @@ interface MutableKeyLifetime extends KeyLifetime {
   untilUs: number;
   endReason: KeyLifetime['endReason'];
   foreignRenewal?: KeyLifetime['foreignRenewal'];
+  lostRenewalUntilUs?: number;
+  /** When the key last survived a data loss. The history then repeats its grant, with the TTL that has survived. */
+  survivedLossAtUs?: number;
   lastWrittenAtUs: number;
   /** When the key is due to expire, or did. Undefined if it has no TTL. */
   expiresAtUs: number | undefined;
@@ -55,6 +60,8 @@ export class KeyTracker {
         expiresAtUs: undefined,
       });
     const dueAtUs = lifetime.expiresAtUs;
+    if (at === lifetime.survivedLossAtUs && dueAtUs !== undefined && untilUs < dueAtUs)
+      lifetime.lostRenewalUntilUs = Math.max(dueAtUs, lifetime.lostRenewalUntilUs ?? 0);
     if (by === undefined) lifetime.foreignRenewal = undefined;
     else if (dueAtUs !== undefined && untilUs > dueAtUs) lifetime.foreignRenewal ??= { by, dueAtUs };
     lifetime.expiresAtUs = untilUs < NO_EXPIRY_US ? untilUs : undefined;
@@ -123,10 +130,10 @@ export class KeyTracker {
   }
 
   onDataLoss({ at, kind, instance, lost }: EventOf<'back' | 'flush' | 'failover'>): void {
-    if (lost.length === 0) return;
     const gone = new Set(lost);
     for (const lifetime of this.#openLifetimesOf(instance))
       if (gone.has(lifetime.key)) this.#endLifetime(lifetime, at, kind);
+      else lifetime.survivedLossAtUs = at;
   }
 
   finish(): ReadonlyMap<string, readonly KeyLifetime[]> {
@@ -174,21 +181,24 @@ export function keyLifetimesOf(
     : lifetimes.filter(({ key }) => key === acquireEvent.resource);
 }
 
-/** Returns the periods during which at least `count` of the keys existed, in order and without overlaps. */
+/** Returns the periods during which at least `count` instances had one of the keys, in order and without overlaps. */
 export function findQuorumSpans(lifetimes: readonly KeyLifetime[], count: number): readonly Span[] {
   const turns = lifetimes
-    .flatMap(({ fromUs, untilUs }) => [
-      { at: fromUs, by: 1 },
-      { at: untilUs, by: -1 },
+    .flatMap(({ instance, fromUs, untilUs }) => [
+      { instance, at: fromUs, by: 1 },
+      { instance, at: untilUs, by: -1 },
     ])
     .sort((a, b) => a.at - b.at || b.by - a.by);
   const spans: Span[] = [];
-  let standing = 0;
+  // Lifetimes on one instance overlap if a lost key still counts, and its holder has stored it again.
+  const keyCounts = new Map<string, number>();
   let since: number | undefined;
-  for (const { at, by } of turns) {
-    standing += by;
-    if (since === undefined && standing >= count) since = at;
-    else if (since !== undefined && standing < count) {
+  for (const { instance, at, by } of turns) {
+    const keyCount = (keyCounts.get(instance) ?? 0) + by;
+    if (keyCount > 0) keyCounts.set(instance, keyCount);
+    else keyCounts.delete(instance);
+    if (since === undefined && keyCounts.size >= count) since = at;
+    else if (since !== undefined && keyCounts.size < count) {
       if (at > since) spans.push({ fromUs: since, untilUs: at });
       since = undefined;
     }

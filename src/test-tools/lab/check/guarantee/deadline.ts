@@ -65,23 +65,21 @@ function createExpiredGrantViolation({
 }
 
 /**
- * Treats a key as if it still existed if it disappeared in a data loss that the run's assumptions allow. The library is
- * expected to tolerate such a loss, with a larger quorum or by quarantining the instance.
+ * Treats a key as if it still existed if it, or its renewal, disappeared in a data loss that the run's assumptions allow.
+ * The library is expected to tolerate such a loss, with a larger quorum or by quarantining the instance.
  */
 function ignoreAllowedDataLoss(lives: readonly KeyLifetime[], amnesia: number): readonly KeyLifetime[] {
-  if (amnesia === 0) return lives;
-  const instancesWithDataLoss = [
-    ...new Set(lives.filter(endedByDataLoss).map(({ instance }) => instance)),
-  ].slice(0, amnesia);
+  const shortened = lives.filter((life) => endWithoutDataLossUs(life) > life.untilUs);
+  const instancesWithDataLoss = [...new Set(shortened.map(({ instance }) => instance))].slice(0, amnesia);
   return lives.map((life) =>
-    endedByDataLoss(life) && instancesWithDataLoss.includes(life.instance)
-      ? { ...life, untilUs: Number.POSITIVE_INFINITY }
-      : life,
+    instancesWithDataLoss.includes(life.instance) ? { ...life, untilUs: endWithoutDataLossUs(life) } : life,
   );
 }
 
-function endedByDataLoss({ endReason }: KeyLifetime): boolean {
-  return endReason === 'back' || endReason === 'flush' || endReason === 'failover';
+function endWithoutDataLossUs({ endReason, untilUs, lostRenewalUntilUs = 0 }: KeyLifetime): number {
+  if (endReason === 'back' || endReason === 'flush' || endReason === 'failover')
+    return Number.POSITIVE_INFINITY;
+  return endReason === 'key-expired' ? Math.max(untilUs, lostRenewalUntilUs) : untilUs;
 }
 
 function findSpanWithoutQuorum(hold: GrantedLock, quorumSpans: readonly Span[]): Span | undefined {

@@ -1,4 +1,4 @@
-/** The `createViolation-update` guarantee: every write that a fenced resource accepts is based on the previous accepted value. */
+/** The `lost-update` guarantee: every write that a fenced resource accepts is based on the previous accepted value. */
 import type { EventOf } from '../../history/event.ts';
 import { formatInstant } from '../../history/format-time.ts';
 import { formatCallId } from '../facts/run-facts.ts';
