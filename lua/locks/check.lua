@@ -54,7 +54,7 @@ return tagged(table.concat({
   whole(grace.since_ms),
   grace.is_lengthened and record.until_ms <= server.now and 1 or 0,
   whole(math.max(0, grace.until_ms - server.now)),
-  server.node .. ':' .. server.term,
+  server.node_term,
   client.is_first and eviction_policy_of(server) or '-',
   info_field(server.cluster, 'cluster_current_epoch') or '-',
   grace.reason or '-',

@@ -173,7 +173,7 @@ export interface Instance {
    * a server that has lost its data from a new one.
    * @internal
    */
-  readonly lastSeenRestartRecords?: Map<string, { readonly id: string; readonly since: string }>;
+  readonly lastSeenRestartRecords?: Map<string, Readonly<Record<'id' | 'since' | 'nodeTerm', string>>>;
   /**
    * Returns when the client last lost a connection, on this world's monotonic clock, or `undefined` if it hasn't since the first
    * call. It shows that the previous server was still running then.

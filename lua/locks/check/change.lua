@@ -15,6 +15,13 @@ local function has_seen_other(server, record, client)
   return client.last_id ~= '' and client.last_id ~= server.id and client.last_since_ms ~= record.since_ms
 end
 
+-- Whether the client last saw this record in another state, before the server's last promotion. The promotion distinguishes
+-- a failback that has lost the record from a FLUSHALL, which needs no grace period.
+local function has_seen_earlier_term(server, record, client)
+  local is_new_term = server.second_id ~= '' and client.last_term ~= '' and client.last_term ~= server.node_term
+  return is_new_term and client.last_since_ms ~= record.since_ms
+end
+
 -- Whether the data has been loaded or copied. An ID that the client has looked up may be a proxy's, so it yields to a
 -- fresh witness.
 local function was_loaded(server, record, client)

@@ -9,6 +9,8 @@ local function read_client()
     -- client has reconnected since.
     last_id = ARGV[6],
     last_since_ms = tonumber(ARGV[9]),
+    -- The server's `node:term` at that check.
+    last_term = ARGV[14],
     -- The reply to the client's own INFO, for services that refuse INFO in scripts.
     info = ARGV[7],
     -- The server's run ID if it has `appendfsync always`.

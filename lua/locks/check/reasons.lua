@@ -34,7 +34,7 @@ local function slow_restart(server, record, client)
 end
 
 local function data_loss(server, record, client)
-  if has_seen_other(server, record, client) then
+  if has_seen_other(server, record, client) or has_seen_earlier_term(server, record, client) then
     return since_noticed(server, record, client), 'emptied'
   end
 end
@@ -59,7 +59,7 @@ end
 
 -- A cluster node can lose a slot together with its record (spec: suspicionOf).
 local function lost_slots(server, record, client)
-  local known = find_node(client, server.node .. ':' .. server.term .. '=')
+  local known = find_node(client, server.node_term .. '=')
   local grace_seen_ms = known and tonumber(string.match(client.nodes, '^%S+', known + 1))
   if known and grace_seen_ms >= 0 then
     return since_noticed(server, record, client, grace_seen_ms), server.was_promoted and 'promoted' or 'emptied'

@@ -46,6 +46,7 @@ end
 local function read_cluster(server)
   local node = redis.pcall('CLUSTER', 'MYID')
   server.node = type(node) == 'string' and node or ''
+  server.node_term = server.node .. ':' .. server.term
   local cluster = server.node ~= '' and redis.pcall('CLUSTER', 'INFO')
   server.cluster = type(cluster) == 'string' and cluster or ''
 end

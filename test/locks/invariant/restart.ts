@@ -10,6 +10,7 @@ import type { Rules } from './rules.ts';
 interface LastCheck {
   readonly id: string;
   readonly since: string;
+  readonly term: string;
   readonly signs: string;
   /** The number of the connection on which the check was sent. */
   readonly connection: number;
@@ -26,7 +27,7 @@ export class RestartMonitor {
   readonly #report: (text: string) => void;
   readonly #lastChecks = new Map<string, LastCheck>();
   /** The last checks through the same Redis client, by any `Redlock`, on servers that have an ID. */
-  readonly #clientChecks: Map<string, Pick<LastCheck, 'id' | 'since'>>;
+  readonly #clientChecks: Map<string, Pick<LastCheck, 'id' | 'since' | 'term'>>;
   /** For each term of a cluster node, when it was first seen in a grace period. */
   readonly #graceSeenAtMs = new Map<string, number>();
   #connection = 0;
@@ -75,8 +76,8 @@ export class RestartMonitor {
     return (reply: string) => {
       const [kind, signs = '', id = '', since = '', , leftMs, term = ''] = reply.split(' ');
       if (kind !== 'checked') return;
-      this.#lastChecks.set(record, { id, since, signs, connection });
-      if (id !== '-') this.#clientChecks.set(record, { id, since });
+      this.#lastChecks.set(record, { id, since, term, signs, connection });
+      if (id !== '-') this.#clientChecks.set(record, { id, since, term });
       if (Number(leftMs) > 0 && this.instance.isCluster === true && !this.#graceSeenAtMs.has(term))
         this.#graceSeenAtMs.set(term, this.#world.monotonicMs());
     };
@@ -124,6 +125,8 @@ export class RestartMonitor {
       suspicions = '',
       ageMs,
       disconnectedMs,
+      ,
+      lastTerm,
     ] = args;
     const { restart, servers, quarantinesNewServers } = this.#rules;
     const [last, nowMs] = [this.#lastChecks.get(record), this.#world.monotonicMs()];
@@ -147,11 +150,13 @@ export class RestartMonitor {
         return 'no word of a node that it has seen in a grace period';
     if (last === undefined) {
       const earlier = this.#clientChecks.get(record);
-      const remembers = earlier === undefined || (lastId === earlier.id && lastSince === earlier.since);
+      const remembers =
+        earlier === undefined ||
+        (lastId === earlier.id && lastSince === earlier.since && lastTerm === earlier.term);
       return remembers ? undefined : 'no word of what its Redis client has seen before';
     }
     const id = last.id !== '-' ? last.id : last.connection < this.#connection ? '?' : lastId;
-    return has('is_sweep') || lastId !== id || lastSince !== last.since
+    return has('is_sweep') || lastId !== id || lastSince !== last.since || lastTerm !== last.term
       ? 'something other than the result of its last check'
       : undefined;
   }

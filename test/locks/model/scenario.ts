@@ -62,6 +62,9 @@ const VARIANTS: readonly (readonly [ScenarioName, string, Partial<Outline>])[] =
   ],
   ['one server, every loss of data', 'no OBJECT', { identity: 'info', quick: [0, 1, 0, 1] }],
   ['replica, failback', 'INFO only outside scripts', { identity: 'outside' }],
+  ['replica, failback with a full resync', 'INFO only outside scripts', { identity: 'outside' }],
+  ['replica, failback with a full resync', 'no OBJECT', { identity: 'info' }],
+  ['replica, failback with a full resync', 'no INFO', { identity: 'witness' }],
   ['replica, failover and failback', 'replica clock ahead', { clocksMs: [0, 3_600_000] }],
 ];
 

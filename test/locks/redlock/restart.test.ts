@@ -176,6 +176,17 @@ it('the error names the instances that a new quorum is waiting for, and why', as
   await Promise.all([locks.close(), begun.close()]);
 });
 
+it('fencing tokens increase if an outdated counter survives the loss of the record', async () => {
+  const { trueClock, node, pod } = serviceFixture();
+  const takeToken = () => pod().using('job', ({ token }) => token);
+  const outdated = await takeToken();
+  const latest = await takeToken();
+  await advanceTime(trueClock, 10);
+  node.engine.call('FLUSHALL');
+  node.engine.call('SET', 'lock:token:{job}', outdated);
+  expect(await takeToken()).toBeGreaterThan(latest);
+});
+
 describe("with restart: 'nothing', fencing tokens increase during a grace period", () => {
   const CHEAP = { restart: 'nothing' } as const;
 

@@ -13,7 +13,7 @@ export interface Knowledge {
   isSweep: boolean;
   hasJustReconnected: boolean;
   /** The result of its last check of this record. The ID is `?` if there was none, and it has reconnected since. */
-  last: { id: string; since: number | undefined } | undefined;
+  last: { id: string; since: number | undefined; nodeTerm: string | undefined } | undefined;
   /** What it has looked up outside of scripts: whether it got INFO, and which process syncs every write. */
   facts: { hasInfo: boolean; syncedId: string | undefined } | undefined;
   /** The cluster nodes that it has checked, and how long ago it first saw each in a grace period. */
@@ -150,7 +150,10 @@ function reasonsFor(server: Server, now: Observation, knowledge: Knowledge, chan
     return Math.max(now.startedAtMs, readyAtMs - Math.floor(Math.max(client.graceMs, record.grace ?? 0) / 2));
   };
   const isReplaced = change === 'replaced';
-  const hasSeenOther = last !== undefined && last.id !== now.id && last.since !== record.since;
+  const wasPromotedSince =
+    last?.nodeTerm !== undefined && now.secondId !== '' && last.nodeTerm !== `${now.node}:${now.term}`;
+  const hasSeenOther =
+    last !== undefined && (last.id !== now.id || wasPromotedSince) && last.since !== record.since;
   const hasMoved = now.node !== '' && now.node !== record.node;
   const [suspectedMs, suspicion = ''] = suspicionOf(server, now, knowledge) ?? [];
   const isNew = !record.why && (record.since ?? nowMs) < now.startedAtMs + MAX_START_MS;
@@ -276,6 +279,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
     record.why =
       now.seen?.wasPromoted !== undefined || ['emptied', 'replaced'].includes(why) ? why : 'unsure';
   if (why !== undefined && (isLengthened || change !== 'none')) advanceTokens(server);
+  else if (client.isAlone && isMissing) advanceTokens(server);
   else if (client.isAlone) record.high ??= tokenAt(nowMs);
   if (client.restart === 'disk' && hadJoined) protectTokens(server, now, false);
   if (change !== 'none') record.created = record.ended = undefined;

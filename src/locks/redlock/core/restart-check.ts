@@ -102,6 +102,8 @@ interface LastCheck {
   /** The server's run ID or replication ID, or an empty string if the server reveals neither. */
   readonly id: string;
   readonly since: string;
+  /** Changes with every promotion, even of the same process. See suspect-node-tracker.ts. */
+  readonly nodeTerm: string;
   /** The number of times that the client had reconnected when the check was made. */
   readonly reconnectCount: number;
   /** False while the first check is still fetching `ServerInfo`. */
@@ -109,13 +111,11 @@ interface LastCheck {
 }
 
 /** The reply of check.lua. */
-export interface CheckResult extends Pick<LastCheck, 'id' | 'since'> {
+export interface CheckResult extends Pick<LastCheck, 'id' | 'since' | 'nodeTerm'> {
   readonly needsServerInfo: boolean;
   readonly availableDetections: string;
   readonly hasStartedGrace: boolean;
   readonly graceLeftMs: number;
-  /** See suspect-node-tracker.ts. */
-  readonly nodeTerm: string;
   readonly clusterEpoch: number;
   /** The server's `maxmemory-policy` if it can evict keys, otherwise empty. */
   readonly evictionPolicy: string;
@@ -276,8 +276,9 @@ export class RestartCheck {
   #recordResult(record: string, result: CheckResult, reconnectCount: number): void {
     const { id, since, needsServerInfo, nodeTerm, graceLeftMs, clusterEpoch } = result;
     if (needsServerInfo && this.#lastChecks.has(record)) return;
-    this.#lastChecks.set(record, { id, since, reconnectCount, isComplete: !needsServerInfo });
-    if (!needsServerInfo && id !== '') this.#instance.lastSeenRestartRecords?.set(record, { id, since });
+    const seen = { id, since, nodeTerm };
+    this.#lastChecks.set(record, { ...seen, reconnectCount, isComplete: !needsServerInfo });
+    if (!needsServerInfo && id !== '') this.#instance.lastSeenRestartRecords?.set(record, seen);
     if (nodeTerm !== '' && this.#context.allRecordKeys() !== undefined)
       this.#suspectNodes.recordCheck(nodeTerm, graceLeftMs > 0, clusterEpoch);
   }
@@ -349,6 +350,7 @@ export class RestartCheck {
       String(Math.ceil(world.monotonicMs() - (this.#firstUsedAtMs ?? world.monotonicMs()))),
       disconnectedAtMs === undefined ? '' : String(Math.ceil(world.monotonicMs() - disconnectedAtMs)),
       this.#hasOnlyQueried === true ? '' : this.#context.setup,
+      last?.nodeTerm ?? '',
       String(tag),
     ];
     const call = { script, keys: [record, witnessKey(record, trustsData(restartPolicy))], args, tag, signal };
@@ -380,7 +382,7 @@ export class RestartCheck {
         if (next.done === true) return;
         // An engine in this process replies at once, so the sweep would block the event loop for seconds.
         if (!isFirst) await new Promise<void>((resolve) => this.#context.world.defer(resolve));
-        if (this.#context.signal.aborted || this.#sweep !== records) return;
+        if (this.#sweep !== records) return;
         const record = next.value;
         const isUsed = this.#lastChecks.has(record);
         if (isError(await (isUsed ? this.check(record) : this.#sendCheckScript(record, NO_SERVER_INFO))))

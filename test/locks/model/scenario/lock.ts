@@ -312,6 +312,15 @@ export const LOCKS = {
     small: [2, 2, 0, 0],
     large: [3, 2, 0, 1],
   },
+  'replica, failback with a full resync': {
+    clients: 3,
+    setup: WARM,
+    moves: ['try', 'try long', 'resync', 'pause', 'wait for a deadline'],
+    goals: ['rival'],
+    quick: [1, 1, 0, 0],
+    small: [1, 2, 0, 1],
+    large: [2, 2, 1, 1],
+  },
   'replica, two masters': {
     clients: 3,
     setup: WARM,

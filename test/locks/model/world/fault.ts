@@ -89,6 +89,16 @@ export function failback(run: Run, index: number): void {
   run.observer?.onFault(run, index, 'failover', 'stale');
 }
 
+/** Demotes the master, replaces its data with that of a lagging or empty replica, and promotes it again. */
+export function resync(run: Run, index: number, memory: Memory): void {
+  const { state, setting } = run;
+  const data = setting.runner.copy(dataOf(run, index, memory, 'saved'), 'snapshot');
+  const term = ++state.ids;
+  crash(run, index);
+  replace(run, index, { ...run.server(index).master, data, term, epoch: term, wasReplica: true });
+  run.observer?.onFault(run, index, 'failover', MEMORIES[memory]);
+}
+
 /** Starts another server at another address, empty or from the last snapshot. @param isUsed whether someone takes a lock on it */
 export function startSuccessor(run: Run, index: number, memory: Memory, isUsed: boolean): void {
   const { setting, state } = run;
@@ -119,6 +129,7 @@ export function startSuccessor(run: Run, index: number, memory: Memory, isUsed: 
     '0',
     '',
     '10000',
+    '',
   ];
   const call = { keys: [record, `${record}:memory`], args };
   const host = hostOf(setting, successor, state.nowMs, []);

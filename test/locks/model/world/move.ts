@@ -8,6 +8,7 @@ import {
   failover,
   type Memory,
   restart,
+  resync,
   startSuccessor,
   takeOver,
   tamper,
@@ -227,6 +228,14 @@ const FAULTS = {
     failback,
     (server) => server.old !== undefined && hasOneMaster(server),
   ),
+  resync: (run) =>
+    (['none', 'older'] as const).flatMap((memory) =>
+      serverFault(
+        `fails over and back, with ${memory === 'none' ? 'no' : 'older'} data`,
+        (next, server) => resync(next, server, memory),
+        (server) => isUp(server, run) && hasOneMaster(server),
+      )(run),
+    ),
   'start a successor': (run) =>
     (['none', 'older'] as const).flatMap((memory) =>
       [true, false].flatMap((isUsed) =>

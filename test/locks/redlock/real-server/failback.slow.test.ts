@@ -1,9 +1,9 @@
 /** Two servers that take turns as the master. Each comes back with its script cache intact, but with the other's data. */
 import { Redis } from 'ioredis';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { toInstances } from '../../../../src/client/lock/to-instance.ts';
 import { QuorumLocks } from '../../../../src/locks/redlock/quorum-locks.ts';
-import { LockUnavailable } from '../../../../src/redlock.ts';
+import { LockUnavailable, Redlock } from '../../../../src/redlock.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import { type RedisProcess, startServers } from '../../../support/redis/redis-process.ts';
 import { until } from '../../../support/until.ts';
@@ -15,43 +15,79 @@ describe.skipIf(!oracleAvailable)('a master that was replaced and comes back (ne
     ['its own last lock', false],
     ["the other master's last lock", true],
   ])('grants no lock while %s may have been lost in the failover', async (_, isUsedMeanwhile) => {
-    const [first, second] = (await startServers(2, ['--repl-diskless-sync-delay', '0'])) as [
-      RedisProcess,
-      RedisProcess,
-    ];
-    const clients = [first, second].map(({ port }) => new Redis(port).on('error', () => {}));
+    const { master: first, other: second, connect } = await startPair();
+    const clients = [connect(first), connect(second)];
     const [atFirst, atSecond] = clients.map(
       (client) => new QuorumLocks(toInstances([client]), TERMS, { overlapMs: 100 }),
     ) as [QuorumLocks, QuorumLocks];
-    try {
-      await (await atFirst.acquire('begin', { waitMs: 1_000 })).release();
-      await replicate(second, first);
-      await second.call('REPLICAOF', 'NO', 'ONE');
-      // The replica that takes over misses this lock.
-      let lost = isUsedMeanwhile ? undefined : await atFirst.acquire('job');
-      await replicate(first, second);
-      if (isUsedMeanwhile) {
-        // The promoted replica has a grace period too, and then works like any master.
-        await expect(atSecond.acquire('job')).rejects.toThrow(LockUnavailable);
-        await (await atSecond.acquire('job', { waitMs: 10_000 })).release();
-        await until(
-          'the replica to have it all',
-          async () => (await first.call('GET', 'lock:{job}')) === '$-1\r\n',
-        );
-      }
-      await first.call('REPLICAOF', 'NO', 'ONE');
-      lost ??= await atSecond.acquire('job');
-      expect(await first.call('EXISTS', 'lock:{job}')).toContain(':0');
-      await expect(atFirst.acquire('job')).rejects.toThrow('has been promoted from a replica');
-      expect(lost.isHeld).toBe(true);
-      const next = await atFirst.acquire('job', { waitMs: 10_000 });
-      expect(next.token).toBeGreaterThan(lost.token);
-    } finally {
-      for (const client of clients) client.disconnect();
-      await Promise.all([first.stop(), second.stop()]);
+    await (await atFirst.acquire('begin', { waitMs: 1_000 })).release();
+    await replicate(second, first);
+    await second.call('REPLICAOF', 'NO', 'ONE');
+    // The replica that takes over misses this lock.
+    let lost = isUsedMeanwhile ? undefined : await atFirst.acquire('job');
+    await replicate(first, second);
+    if (isUsedMeanwhile) {
+      // The promoted replica has a grace period too, and then works like any master.
+      await expect(atSecond.acquire('job')).rejects.toThrow(LockUnavailable);
+      await (await atSecond.acquire('job', { waitMs: 10_000 })).release();
+      await until(
+        'the replica to have it all',
+        async () => (await first.call('GET', 'lock:{job}')) === '$-1\r\n',
+      );
     }
+    await first.call('REPLICAOF', 'NO', 'ONE');
+    lost ??= await atSecond.acquire('job');
+    expect(await first.call('EXISTS', 'lock:{job}')).toContain(':0');
+    await expect(atFirst.acquire('job')).rejects.toThrow('has been promoted from a replica');
+    expect(lost.isHeld).toBe(true);
+    const next = await atFirst.acquire('job', { waitMs: 10_000 });
+    expect(next.token).toBeGreaterThan(lost.token);
+  });
+
+  it.each([
+    ['the same Redlock', false],
+    ['a new Redlock on the same client', true],
+  ])('protects a lock from %s if the other master was empty', async (_, isNew) => {
+    const { master, other, connect } = await startPair();
+    const client = connect();
+    const earlier = new Redlock([client]);
+    await earlier.using('warm-up', () => {});
+    const lock = await new Redlock([connect()]).acquire('job');
+    await replicate(master, other);
+    await master.call('REPLICAOF', 'NO', 'ONE');
+    const rival = isNew ? new Redlock([client]) : earlier;
+    await expect(rival.tryAcquire('job')).rejects.toThrow('grace period');
+    await lock.extend();
+    expect(await client.get('lock:{job}')).toBe(`${lock.value}|${lock.token}`);
+    await lock.release();
+  });
+
+  it('has no grace period after a later FLUSHALL', async () => {
+    const { master, other, connect } = await startPair();
+    await replicate(master, other);
+    await master.call('REPLICAOF', 'NO', 'ONE');
+    const locks = new Redlock([connect()]);
+    await locks.using('job', () => {});
+    await master.call('FLUSHALL');
+    expect(await locks.using('job', { waitMs: 0 }, () => 'granted')).toBe('granted');
   });
 });
+
+async function startPair() {
+  const [master, other] = (await startServers(2, ['--repl-diskless-sync-delay', '0'])) as [
+    RedisProcess,
+    RedisProcess,
+  ];
+  onTestFinished(async () => {
+    await Promise.all([master.stop(), other.stop()]);
+  });
+  const connect = ({ port } = master) => {
+    const client = new Redis(port).on('error', () => {});
+    onTestFinished(() => client.disconnect());
+    return client;
+  };
+  return { master, other, connect };
+}
 
 async function replicate(replica: RedisProcess, master: RedisProcess): Promise<void> {
   await replica.call('REPLICAOF', '127.0.0.1', String(master.port));

@@ -20,13 +20,18 @@ export function drawKnowledge(draw: Draw, host: Host): Knowledge {
     secondId: draw.pick([host.secondId, host.secondId, 'r1']),
     graceSeenMs: draw.pick([undefined, 0, 4_000, 30_000]),
   });
+  const drawLast = () => {
+    const id = draw.pick([host.id, draw.id(), '?']);
+    const nodeTerm = `${host.cluster?.node ?? ''}:${id}/${draw.pick([host.secondId, '', 'r1'])}`;
+    return { id, since, nodeTerm: draw.chance(0.8) ? nodeTerm : undefined };
+  };
   const hasNodes = draw.chance(host.cluster === undefined ? 0.1 : 0.7);
   return {
     overlapMs: draw.pick([15_000, 15_000, 300]),
     isFirstCheck: draw.chance(0.3),
     isSweep: draw.chance(0.15),
     hasJustReconnected: draw.chance(0.4),
-    last: draw.chance(0.5) ? { id: draw.pick([host.id, draw.id(), '?']), since } : undefined,
+    last: draw.chance(0.5) ? drawLast() : undefined,
     facts: draw.chance(0.7)
       ? { hasInfo: draw.chance(0.7), syncedId: draw.pick([undefined, host.id, host.id, draw.id()]) }
       : undefined,
@@ -77,5 +82,6 @@ export function encodeKnowledge(
     knowledge.ageMs,
     knowledge.disconnectedMs ?? '',
     knowledge.setup,
+    last?.nodeTerm ?? '',
   ].map(String);
 }
