@@ -1,15 +1,20 @@
 /**
  * Runs tidelock's locks in the lab, within their assumptions, until time runs out: `npm run lab -- ours [seconds]
  * [first seed] [acquisitions]`. If an invariant is broken, or a guarantee within the assumptions, it prints the seed and the first
- * violation, and fails. Two faults that are each allowed can together leave a client without a correct clock;
- * violations in that case are outside the assumptions, and are only counted.
+ * violation, and fails. Allowed faults can together leave a client without a correct clock, or a data loss without a
+ * witness. Violations in those cases are outside the assumptions, and are only counted.
  */
-import { judge } from '../../src/test-tools/lab/check/check-run.ts';
 import { InvariantLab } from '../locks/invariant/lab.ts';
-import { dropInLockUnderTest, listLocksUnderTest } from '../support/lab/subject.ts';
+import { dataLossLockUnderTest, dropInLockUnderTest, listLocksUnderTest } from '../support/lab/subject.ts';
 import { SEED } from '../support/seed.ts';
 
-const LOCKS_UNDER_TEST = [...listLocksUnderTest(100), dropInLockUnderTest(100)];
+/** Runs with data loss are short, so they get more turns. */
+const DATA_LOSS_TURNS = 30;
+const LOCKS_UNDER_TEST = [
+  ...listLocksUnderTest(100),
+  dropInLockUnderTest(100),
+  ...Array.from({ length: DATA_LOSS_TURNS }, () => dataLossLockUnderTest()),
+];
 const SECONDS = 60;
 const REPORT_EVERY = 100;
 
@@ -32,7 +37,7 @@ async function main(): Promise<number> {
     );
   for (; spentMs() < seconds * 1000 && acquisitions < max; seed++) {
     const { adapter, planOf } = LOCKS_UNDER_TEST[seed % LOCKS_UNDER_TEST.length]!;
-    const { history, broken } = await lab.run(seed, planOf(seed), adapter);
+    const { history, broken, violations, bugs } = await lab.run(seed, planOf(seed), adapter);
     if (broken.length > 0) {
       console.log(`${adapter.name}, seed ${seed}: an invariant is broken: ${broken[0]}`);
       return 1;
@@ -41,9 +46,8 @@ async function main(): Promise<number> {
       if (kind === 'acquire') acquisitions++;
       else if (kind === 'granted') granted++;
     }
-    const { violations } = judge(history);
     if (violations.length > 0) outside++;
-    const violation = violations.find(({ verdict }) => verdict === 'inside');
+    const [violation] = bugs;
     if (violation !== undefined) {
       console.log(
         `${adapter.name}, seed ${seed}: ${violation.promise}, ${violation.verdict}: ${violation.sentence}`,

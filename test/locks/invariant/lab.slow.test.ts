@@ -1,21 +1,20 @@
 /** The protocol's invariants in the lab, whose clients make many calls at once, and whose messages have random delays. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { quickOrFull } from '../../support/effort.ts';
 import { editScripts } from '../../support/lab/edited-script.ts';
-import { dropInLockUnderTest, listLocksUnderTest } from '../../support/lab/subject.ts';
+import { dataLossLockUnderTest, dropInLockUnderTest, listLocksUnderTest } from '../../support/lab/subject.ts';
 import { SEED } from '../../support/seed.ts';
 import { InvariantLab } from './lab.ts';
 
 const lab = new InvariantLab();
 
-it.each([...listLocksUnderTest(12), dropInLockUnderTest(12)])(
-  `$adapter.name keeps the invariants at every step (seed ${SEED})`,
+it.each([...listLocksUnderTest(12), dropInLockUnderTest(12), dataLossLockUnderTest()])(
+  `$adapter.name keeps its guarantees, and the invariants at every step (seed ${SEED})`,
   async ({ adapter, planOf }) => {
-    for (let seed = Number(SEED); seed < Number(SEED) + quickOrFull(4, 40); seed++)
-      expect({ seed, broken: (await lab.run(seed, planOf(seed), adapter)).broken }).toEqual({
-        seed,
-        broken: [],
-      });
+    for (let seed = Number(SEED); seed < Number(SEED) + quickOrFull(4, 40); seed++) {
+      const { broken, bugs } = await lab.run(seed, planOf(seed), adapter);
+      expect({ seed, broken, bugs }).toEqual({ seed, broken: [], bugs: [] });
+    }
   },
 );
 
@@ -30,6 +29,11 @@ it.each([
     { scripts: editScripts(['if shown_high then', 'if false then', 'acquire']) },
     'acquire.lua stores a token that its counter has not reached',
   ],
+  [
+    'a script that raises a counter without raising `high`',
+    { scripts: editScripts(['raise_high(token + 1)', '']) },
+    'wait.lua raises a counter above high',
+  ],
 ])('%s breaks an invariant in the first run', async (_, without, text) => {
   const { adapter, planOf } = listLocksUnderTest(4, without)[0]!;
   const { broken } = await new InvariantLab('scripts' in without ? without.scripts : undefined).run(
@@ -38,4 +42,22 @@ it.each([
     adapter,
   );
   expect(broken).toContain(text);
+});
+
+describe('two holders after the only server has lost its record', () => {
+  const { adapter, planOf } = dataLossLockUnderTest();
+
+  it('are excused if a new process got there first', async () => {
+    const { violations, bugs } = await lab.run(2550, planOf(2550), adapter);
+    expect(violations).toContainEqual(expect.objectContaining({ promise: 'exclusion', verdict: 'inside' }));
+    expect(bugs).toEqual([]);
+  });
+
+  it('are a bug if a client that knew the server has overlooked the loss', async () => {
+    const scripts = editScripts([' or has_seen_earlier_term(server, record, client)', '']);
+    const mutant = dataLossLockUnderTest({ scripts }).adapter;
+    const { bugs } = await new InvariantLab(scripts).run(57, planOf(57), mutant);
+    expect(bugs.map(({ promise }) => promise)).toContain('exclusion');
+    expect((await lab.run(57, planOf(57), adapter)).violations).toEqual([]);
+  });
 });

@@ -4,24 +4,35 @@ import type { Engine } from '../../../src/embedded/engine/engine.ts';
 import { loadScripts, type Scripts } from '../../../src/locks/redlock/core/script.ts';
 import type { Lock } from '../../../src/redlock.ts';
 import type { LockLibrary, PortAdapter } from '../../../src/test-tools/lab/adapter/adapter.ts';
+import { checkHistory } from '../../../src/test-tools/lab/check/check-run.ts';
 import { EnginePool } from '../../../src/test-tools/lab/instance/engine-pool.ts';
 import type { Plan } from '../../../src/test-tools/lab/run/plan.ts';
 import { run } from '../../../src/test-tools/lab/run/run.ts';
 import { readEntry } from '../model/machine/server.ts';
 import { ClientMonitor } from './client.ts';
-import { findServerViolation } from './server.ts';
+import { findServerViolation, type ServerStep } from './server.ts';
+import { UnwitnessedLoss } from './unwitnessed-loss.ts';
 
 export class InvariantLab {
   readonly #pool: CheckingPool;
   #broken: string[] = [];
+  #unwitnessedLoss = new UnwitnessedLoss();
 
   constructor(scripts = loadScripts()) {
-    this.#pool = new CheckingPool(scripts, (text) => this.#broken.push(text));
+    this.#pool = new CheckingPool(scripts, (step) => {
+      const text = findServerViolation(step);
+      if (text !== undefined) this.#broken.push(`${step.script}.lua ${text}`);
+      this.#unwitnessedLoss.onStep(step);
+    });
   }
 
-  /** Returns the history, and a sentence for each broken invariant. The adapter must have the lab's default options. */
+  /**
+   * Returns the history, a sentence for each broken invariant, all violated guarantees, and as `bugs` those that no
+   * assumption excuses. The adapter must have the lab's default options.
+   */
   async run(seed: number, plan: Plan, adapter: PortAdapter) {
     this.#broken = [];
+    this.#unwitnessedLoss = new UnwitnessedLoss();
     const start: PortAdapter['start'] = ({ world, instances, terms }) => {
       const { ttlMs, clockRateBound } = terms;
       const monitor = new ClientMonitor(instances, {
@@ -33,7 +44,11 @@ export class InvariantLab {
       return monitored(adapter.start({ world, instances: monitor.instances, terms }), monitor);
     };
     const history = await run({ seed, plan, adapter: { ...adapter, start }, pool: this.#pool });
-    return { history, broken: this.#broken };
+    const { violations } = checkHistory(history);
+    const bugs = violations.filter(
+      (violation) => violation.verdict === 'inside' && !this.#unwitnessedLoss.excuses(violation, history),
+    );
+    return { history, broken: this.#broken, violations, bugs };
   }
 }
 
@@ -51,14 +66,14 @@ function monitored(library: LockLibrary, monitor: ClientMonitor): LockLibrary {
   return { ...library, remainingMs };
 }
 
-/** A pool whose engines check their keys before and after each lock script. */
+/** A pool whose engines report their keys before and after each lock script. */
 class CheckingPool extends EnginePool {
   /** The names of the scripts, by SHA1 and by source. */
   readonly #names: ReadonlyMap<string, string>;
-  readonly #report: (text: string) => void;
+  readonly #report: (step: ServerStep) => void;
   readonly #watched = new WeakSet<Engine>();
 
-  constructor(scripts: Scripts, report: (text: string) => void) {
+  constructor(scripts: Scripts, report: (step: ServerStep) => void) {
     super();
     this.#names = new Map(
       Object.entries(scripts).flatMap(([name, { sha1, source }]) => [
@@ -89,15 +104,7 @@ class CheckingPool extends EnginePool {
         const reply = evaluate(id, keys, args);
         const [seconds, micros] = engine.call('TIME') as [string, string];
         const nowMs = 1_000 * Number(seconds) + Math.floor(Number(micros) / 1_000);
-        const text = findServerViolation({
-          script,
-          keys,
-          args: args.slice(0, -1),
-          before,
-          after: read(),
-          nowMs,
-        });
-        if (text !== undefined) this.#report(`${script}.lua ${text}`);
+        this.#report({ script, keys, args: args.slice(0, -1), before, after: read(), nowMs });
         return reply;
       };
       Object.assign(engine, { [method]: checked });

@@ -74,8 +74,11 @@ function checkLocks(step: ServerStep, before: View, after: View): string | undef
 
 function checkCounters(step: ServerStep, before: View, after: View): string | undefined {
   if ((after.high ?? 0) < (before.high ?? 0) || after.floor < before.floor) return 'lowers high or floor';
+  if (after.floor > (after.high ?? 0)) return 'leaves floor above high';
   for (const key of step.keys.filter((each) => each.includes('token:'))) {
-    if (after.counterOf(key) > (after.high ?? Number.POSITIVE_INFINITY)) return 'leaves a counter above high';
+    // A counter can only start above `high` if a fault has deleted the record and kept the counter.
+    if (after.counterOf(key) > Math.max(after.high ?? 0, before.counterOf(key)))
+      return 'raises a counter above high';
     // Without a floor, nobody draws a token before the grace period has ended.
     const isDormant = before.untilMs !== undefined && before.floor === 0;
     if (!isDormant && after.counterOf(key) < before.counterOf(key)) return 'lowers a counter';

@@ -24,6 +24,8 @@ export const JOB_AND_LEADER_SPACE: SpaceChanges = {
   ],
 };
 
+const EARLY_FAULT_WINDOW_MS = 170;
+
 const KINDS: readonly (readonly [TidelockOptions, SpaceChanges])[] = [
   [{}, {}],
   [{ name: 'tidelock, jobs, leaders and transfers' }, JOB_AND_LEADER_SPACE],
@@ -40,6 +42,34 @@ export function listLocksUnderTest(
     adapter: tidelockAdapter({ ...options, without }),
     planOf: planner(fc, { ...space, rounds }),
   }));
+}
+
+/**
+ * Short runs with several data losses each. A loss in a long run rarely reaches back to the server's first lock, or
+ * follows another loss closely.
+ */
+export function dataLossLockUnderTest(without: TidelockOptions['without'] = {}): LockUnderTest {
+  const workloadOf = planner(fc, {
+    instances: [1, 1, 3],
+    clients: [3],
+    habits: [...SPACE.habits, 'schedules', 'leads', 'transfers'],
+    rounds: 8,
+  });
+  const faultsOf = planner(fc, {
+    instances: [1],
+    clients: [3],
+    faults: ['snapshot', 'slow-start', 'failback', 'crash', 'kill', 'pause', 'reset'],
+    mostFaults: 6,
+  });
+  const planOf = (seed: number): Plan => {
+    // One plan often has no faults at all, so this combines those of four, and moves them to the start of the run.
+    const faults = [0, 1, 2, 3]
+      .flatMap((index) => faultsOf(4 * seed + index).faults)
+      .map((fault) => ({ ...fault, atMs: fault.atMs % EARLY_FAULT_WINDOW_MS }))
+      .sort((a, b) => a.atMs - b.atMs);
+    return { ...workloadOf(seed), faults };
+  };
+  return { adapter: tidelockAdapter({ name: 'tidelock, repeated data loss', without }), planOf };
 }
 
 export function dropInLockUnderTest(rounds: number): LockUnderTest {

@@ -1,0 +1,60 @@
+/**
+ * Applies the `witnessed-loss` assumption (docs/locks/lock-safety.md) to a run of the lab. The lab's own `dataLoss`
+ * assumption is stricter: it expects a library to cope even if its only server loses everything, and a new process gets
+ * there first.
+ */
+import { formatCallId } from '../../../src/test-tools/lab/check/facts/run-facts.ts';
+import type { Violation } from '../../../src/test-tools/lab/check/guarantee/violation.ts';
+import type { History } from '../../../src/test-tools/lab/history/history.ts';
+import { fieldOf } from '../model/machine/server.ts';
+import type { ServerStep } from './server.ts';
+
+/** The fencing tokens that a server granted after it had lost its record, while only new processes had checked it. */
+interface UnwitnessedPeriod {
+  readonly firstToken: number;
+  lastToken: number;
+}
+
+export class UnwitnessedLoss {
+  readonly #periods: UnwitnessedPeriod[] = [];
+  #current: UnwitnessedPeriod | undefined;
+  #hasHadRecord = false;
+
+  onStep({ script, keys, args, before, after }: ServerStep): void {
+    const recordBefore = before.find(({ key }) => key === keys[0]);
+    const recordAfter = after.find(({ key }) => key === keys[0]);
+    const high = Number(fieldOf(recordAfter, 'high') ?? 0);
+    if (script === 'check' && args[4]?.includes('is_alone')) {
+      if (recordBefore === undefined && this.#hasHadRecord) {
+        this.#current = { firstToken: high + 1, lastToken: high };
+        this.#periods.push(this.#current);
+      }
+      this.#hasHadRecord = true;
+      // A witness ends the period even if check.lua overlooks the loss.
+      const rememberedSince = args[8];
+      const isWitness = rememberedSince !== '' && rememberedSince !== fieldOf(recordBefore, 'since');
+      if (isWitness || fieldOf(recordAfter, 'until') !== undefined) this.#current = undefined;
+    }
+    if (this.#current !== undefined) this.#current.lastToken = Math.max(this.#current.lastToken, high);
+  }
+
+  /**
+   * Excuses a lock from such a period for overlapping with an earlier one, and for losing its key when that one is
+   * reclaimed. Fencing tokens must still increase, and a fence must still protect the data.
+   */
+  excuses({ promise, locks }: Violation, history: History): boolean {
+    const [token = 0, otherToken = 0] = locks.map((lock) => tokenOf(lock, history));
+    if (promise === 'linearizable' || promise === 'deadline') return this.#periodOf(token) !== undefined;
+    const period = this.#periodOf(Math.max(token, otherToken));
+    return promise === 'exclusion' && period !== undefined && Math.min(token, otherToken) < period.firstToken;
+  }
+
+  #periodOf(token: number): UnwitnessedPeriod | undefined {
+    return this.#periods.find(({ firstToken, lastToken }) => firstToken <= token && token <= lastToken);
+  }
+}
+
+function tokenOf(lock: string, { events }: History): number | undefined {
+  const grants = events.filter((event) => event.kind === 'granted');
+  return grants.find(({ client, op }) => formatCallId(client, op) === lock)?.token;
+}
