@@ -4,8 +4,7 @@
  */
 import { inspect } from 'node:util';
 import { Redis as Redis5 } from 'ioredis5';
-import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { forgetWarnings } from '../src/base/input/warning.ts';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { lua } from '../src/bundler.ts';
 import { Cluster, Engine, manualClock, ReplicaSet } from '../src/index.ts';
 import { checkHistory, renderPage } from '../src/lab.ts';
@@ -163,8 +162,6 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
 };
 /** A header, the end marker, and a checksum that is turned off. */
 const EMPTY_RDB = Buffer.from('REDIS0010\xff\0\0\0\0\0\0\0\0', 'latin1');
-
-beforeEach(forgetWarnings);
 
 /** Returns the errors and warnings of a call, with everything that a logger could print of them. */
 async function collectComplaints(call: () => unknown) {

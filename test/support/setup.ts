@@ -1,12 +1,12 @@
 /** Runs before each test file. */
 import fc from 'fast-check';
-import { afterAll } from 'vitest';
+import { afterAll, beforeEach } from 'vitest';
 import { forgetWarnings } from '../../src/base/input/warning.ts';
 import './environment.ts';
 import { SEED } from './seed.ts';
 import { removeTemporaryDirectories } from './temporary-directory.ts';
 
 fc.configureGlobal({ ...fc.readConfigureGlobal(), seed: Number(SEED) });
-// Test files share a process, so an earlier one may have caused a warning that is only emitted once.
-forgetWarnings();
+// Tests share a process, so an earlier one may have caused a warning that is only emitted once.
+beforeEach(forgetWarnings);
 afterAll(removeTemporaryDirectories);

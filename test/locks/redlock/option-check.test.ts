@@ -1,7 +1,6 @@
 /** The forms in which the lock calls take their options, and the warnings about options that can't apply. */
 
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { forgetWarnings } from '../../../src/base/input/warning.ts';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 import { type Lock, LockUnavailable, Redlock } from '../../../src/redlock.ts';
 
@@ -10,7 +9,6 @@ const METHODS: readonly Method[] = ['acquire', 'tryAcquire', 'using', 'tryUsing'
 
 const createLocks = (options = {}) => new Redlock([new Engine({ clock: 'manual' })], options);
 const watchWarnings = () => vi.spyOn(process, 'emitWarning').mockImplementation(() => {}).mock.calls;
-beforeEach(forgetWarnings);
 afterEach(() => void vi.restoreAllMocks());
 
 /** Returns how long the lock was valid for, or undefined if it was taken. */

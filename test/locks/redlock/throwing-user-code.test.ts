@@ -1,6 +1,5 @@
 /** Wherever the locks call the application's code, a throw may fail that call, but must leave the locks usable. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { forgetWarnings } from '../../../src/base/input/warning.ts';
 import type { Instance } from '../../../src/client/instance.ts';
 import { DEFAULT_LIMITS } from '../../../src/locks/redlock/instance/limit.ts';
 import { QuorumLocks } from '../../../src/locks/redlock/quorum-locks.ts';
@@ -41,7 +40,6 @@ function hookTelemetry(call: (hook: string) => undefined): LockTelemetry {
 }
 
 it.each(HOOKS)('every name can be locked again after %s has thrown for a while', async (failing) => {
-  forgetWarnings();
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
   const { trueClock: clock, node, pod } = serviceFixture();

@@ -151,9 +151,8 @@ describe('lockSafetySuite', () => {
   });
 
   it('runs under node:test', () => {
-    const printed = withTestFile(
-      `lockSafetySuite(tidelockAdapter(), { seeds: 2, runner: { describe, it } });`,
-      run,
+    const printed = run(
+      writeTestFile(`lockSafetySuite(tidelockAdapter(), { seeds: 2, runner: { describe, it } });`),
     );
     expect(printed).toMatch(/pass 1[0-9]/);
     expect(printed).toMatch(/fail 0/);
@@ -163,21 +162,20 @@ describe('lockSafetySuite', () => {
     const failing = `lockSafetySuite({ ...plainLock({ isSound: false }), name: 'my-locks' }, {
   seeds: 5, shrinkRuns: 20, space: { instances: [1] }, runner: { describe, it },
 });`;
-    withTestFile(failing, (file) => {
-      const printed = run(file);
-      const story = /! Client \d acquires resource \d.*two holders.*/.exec(printed)?.[0];
-      const command = /To reproduce: (TIDELOCK_REPLAY=.*)/.exec(printed)?.[1] ?? '';
-      expect(command).toContain(basename(file));
-      const repeated = spawnSync(command.replace('replay.html', 'missing/replay.html'), {
-        shell: true,
-        cwd: dirname(file),
-        env: environment(),
-        encoding: 'utf8',
-      });
-      expect(repeated.stdout).toContain(story);
-      expect(repeated.stdout).toMatch(/tests 1\b/);
-      expect(readFileSync(join(dirname(file), 'missing/replay.html'), 'utf8')).toContain('two holders');
+    const file = writeTestFile(failing);
+    const printed = run(file);
+    const story = /! Client \d acquires resource \d.*two holders.*/.exec(printed)?.[0];
+    const command = /To reproduce: (TIDELOCK_REPLAY=.*)/.exec(printed)?.[1] ?? '';
+    expect(command).toContain(basename(file));
+    const repeated = spawnSync(command.replace('replay.html', 'missing/replay.html'), {
+      shell: true,
+      cwd: dirname(file),
+      env: environment(),
+      encoding: 'utf8',
     });
+    expect(repeated.stdout).toContain(story);
+    expect(repeated.stdout).toMatch(/tests 1\b/);
+    expect(readFileSync(join(dirname(file), 'missing/replay.html'), 'utf8')).toContain('two holders');
   });
 });
 
@@ -194,8 +192,8 @@ const HIGH_CONTENTION: SpaceChanges = {
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const BUILT = dirname((await buildCommandLine()).path);
 
-/** Writes a test file and passes its path to `act`. */
-function withTestFile<Result>(body: string, act: (file: string) => Result): Result {
+/** Writes a test file and returns its path. */
+function writeTestFile(body: string): string {
   const directory = createTemporaryDirectory('.cache-suite-', join(ROOT, 'node_modules'));
   const file = join(directory, 'suite.test.mjs');
   writeFileSync(
@@ -205,7 +203,7 @@ import { lockSafetySuite, tidelockAdapter } from '${join(BUILT, 'lab.js')}';
 import { plainLock } from '${ROOT}test/support/lab/plain-lock.ts';
 ${body}\n`,
   );
-  return act(file);
+  return file;
 }
 
 /** Runs a test file in a separate test runner, independent of this one, and returns its output. */

@@ -1,7 +1,6 @@
 /** The fences that compare tokens say when starting over can't help. */
 import initSqlJs from 'sql.js';
-import { beforeEach, describe, expect, it } from 'vitest';
-import { forgetWarnings } from '../../../../src/base/input/warning.ts';
+import { describe, expect, it } from 'vitest';
 import { type Lock, MemoryFence, redisFence, SqlFence } from '../../../../src/redlock.ts';
 import { serviceFixture } from '../../../support/redlock/quorum.ts';
 import { captureWarnings } from '../../../support/warnings.ts';
@@ -19,8 +18,6 @@ function setUp() {
   });
   return { ...serviceFixture(), db, sqlFence, statements };
 }
-
-beforeEach(forgetWarnings);
 
 describe('SqlFence', () => {
   it.each([

@@ -11,7 +11,6 @@ import {
   onTestFinished,
   vi,
 } from 'vitest';
-import { forgetWarnings } from '../../../../../src/base/input/warning.ts';
 import { Engine } from '../../../../../src/index.ts';
 import { MarkTable } from '../../../../../src/locks/redlock/fence/transaction/mark-table.ts';
 import { verifySetup } from '../../../../../src/locks/redlock/fence/transaction/setup-check.ts';
@@ -54,7 +53,6 @@ beforeAll(async () => {
   await db.exec(TABLES.join(';'));
 });
 beforeEach(() => db.exec('DELETE FROM tidelock_fences; DELETE FROM ledger'));
-beforeEach(forgetWarnings);
 afterAll(() => db.close());
 
 describe('a holder that loses its lock before any database call', () => {
