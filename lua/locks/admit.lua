@@ -35,8 +35,8 @@ local is_marked = mark
   and string.sub(mark, 1, #run_now + 1) == run_now .. '|'
 local is_outside = not high or (is_quorum and mark and not kept[4] and not until_ms)
 if step == 'bootstrap' and is_outside and is_marked then
-  local first = math.max(high or 0, reach > 0 and reach or now_ms())
-  return tagged(write('high', string.format('%.0f', first), 'run', run_now, 'begun', given))
+  local first = string.format('%.0f', math.max(high or 0, reach > 0 and reach or now_ms()))
+  return tagged(write('high', first, 'floor', first, 'run', run_now, 'begun', given))
 elseif step == 'quarantine' and is_outside then
   -- On a promoted replica, `since` is in the future, because the old master may still grant locks.
   local ends_ms = math.max(now_ms(), tonumber(kept[5]) or 0) + given

@@ -176,16 +176,21 @@ it('the error names the instances that a new quorum is waiting for, and why', as
   await Promise.all([locks.close(), begun.close()]);
 });
 
-it('fencing tokens increase if an outdated counter survives the loss of the record', async () => {
-  const { trueClock, node, pod } = serviceFixture();
-  const takeToken = () => pod().using('job', ({ token }) => token);
-  const outdated = await takeToken();
-  const latest = await takeToken();
-  await advanceTime(trueClock, 10);
-  node.engine.call('FLUSHALL');
-  node.engine.call('SET', 'lock:token:{job}', outdated);
-  expect(await takeToken()).toBeGreaterThan(latest);
-});
+it.each([1, 3])(
+  'fencing tokens increase if %i servers lose the record but keep an outdated counter',
+  async (count) => {
+    const { trueClock, nodes, pod } = serviceFixture(count);
+    const takeToken = () => pod().using('job', ({ token }) => token);
+    const outdated = await takeToken();
+    const latest = await takeToken();
+    await advanceTime(trueClock, 10);
+    for (const { engine } of nodes) {
+      engine.call('FLUSHALL');
+      engine.call('SET', 'lock:token:{job}', outdated);
+    }
+    expect(await takeToken()).toBeGreaterThan(latest);
+  },
+);
 
 describe("with restart: 'nothing', fencing tokens increase during a grace period", () => {
   const CHEAP = { restart: 'nothing' } as const;

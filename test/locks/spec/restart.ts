@@ -410,13 +410,10 @@ export function admit(server: Server, admission: Admission): Reply {
       until: Math.max(nowMs, record.since ?? 0) + admission.durationMs,
     });
   else if (!admission.markers.includes(mark) || !mark.startsWith(`${run}|`)) return ['unchanged'];
-  else
-    Object.assign(record, {
-      high: Math.max(high ?? 0, admission.initialCounter || nowMs),
-      run,
-      until: undefined,
-      begun: admission.markers.join(' '),
-    });
+  else {
+    record.floor = record.high = Math.max(high ?? 0, admission.initialCounter || nowMs);
+    Object.assign(record, { run, until: undefined, begun: admission.markers.join(' ') });
+  }
   record.mark = undefined;
   return ['admitted'];
 }
