@@ -5,15 +5,15 @@
  * witness. Violations in those cases are outside the assumptions, and are only counted.
  */
 import { InvariantLab } from '../locks/invariant/lab.ts';
-import { dataLossLockUnderTest, dropInLockUnderTest, listLocksUnderTest } from '../support/lab/subject.ts';
+import { dropInLockUnderTest, listLocksUnderDataLoss, listLocksUnderTest } from '../support/lab/subject.ts';
 import { SEED } from '../support/seed.ts';
 
 /** Runs with data loss are short, so they get more turns. */
-const DATA_LOSS_TURNS = 30;
+const DATA_LOSS_TURNS = 6;
 const LOCKS_UNDER_TEST = [
   ...listLocksUnderTest(100),
   dropInLockUnderTest(100),
-  ...Array.from({ length: DATA_LOSS_TURNS }, () => dataLossLockUnderTest()),
+  ...Array.from({ length: DATA_LOSS_TURNS }, () => listLocksUnderDataLoss()).flat(),
 ];
 const SECONDS = 60;
 const REPORT_EVERY = 100;

@@ -2,13 +2,17 @@
 import { describe, expect, it } from 'vitest';
 import { quickOrFull } from '../../support/effort.ts';
 import { editScripts } from '../../support/lab/edited-script.ts';
-import { dataLossLockUnderTest, dropInLockUnderTest, listLocksUnderTest } from '../../support/lab/subject.ts';
+import {
+  dropInLockUnderTest,
+  listLocksUnderDataLoss,
+  listLocksUnderTest,
+} from '../../support/lab/subject.ts';
 import { SEED } from '../../support/seed.ts';
 import { InvariantLab } from './lab.ts';
 
 const lab = new InvariantLab();
 
-it.each([...listLocksUnderTest(12), dropInLockUnderTest(12), dataLossLockUnderTest()])(
+it.each([...listLocksUnderTest(12), dropInLockUnderTest(12), ...listLocksUnderDataLoss()])(
   `$adapter.name keeps its guarantees, and the invariants at every step (seed ${SEED})`,
   async ({ adapter, planOf }) => {
     for (let seed = Number(SEED); seed < Number(SEED) + quickOrFull(4, 40); seed++) {
@@ -45,7 +49,7 @@ it.each([
 });
 
 describe('two holders after the only server has lost its record', () => {
-  const { adapter, planOf } = dataLossLockUnderTest();
+  const { adapter, planOf } = listLocksUnderDataLoss()[0]!;
 
   it('are excused if a new process got there first', async () => {
     const { violations, bugs } = await lab.run(2550, planOf(2550), adapter);
@@ -55,7 +59,7 @@ describe('two holders after the only server has lost its record', () => {
 
   it('are a bug if a client that knew the server has overlooked the loss', async () => {
     const scripts = editScripts([' or has_seen_earlier_term(server, record, client)', '']);
-    const mutant = dataLossLockUnderTest({ scripts }).adapter;
+    const mutant = listLocksUnderDataLoss({ scripts })[0]!.adapter;
     const { bugs } = await new InvariantLab(scripts).run(57, planOf(57), mutant);
     expect(bugs.map(({ promise }) => promise)).toContain('exclusion');
     expect((await lab.run(57, planOf(57), adapter)).violations).toEqual([]);

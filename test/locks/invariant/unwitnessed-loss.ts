@@ -15,6 +15,8 @@ interface UnwitnessedPeriod {
   lastToken: number;
 }
 
+const OVERLAPS = ['exclusion', 'readers-writers', 'permits'];
+
 export class UnwitnessedLoss {
   readonly #periods: UnwitnessedPeriod[] = [];
   #current: UnwitnessedPeriod | undefined;
@@ -26,7 +28,7 @@ export class UnwitnessedLoss {
     const high = Number(fieldOf(recordAfter, 'high') ?? 0);
     if (script === 'check' && args[4]?.includes('is_alone')) {
       if (recordBefore === undefined && this.#hasHadRecord) {
-        this.#current = { firstToken: high + 1, lastToken: high };
+        this.#current = { firstToken: high, lastToken: high };
         this.#periods.push(this.#current);
       }
       this.#hasHadRecord = true;
@@ -42,11 +44,12 @@ export class UnwitnessedLoss {
    * Excuses a lock from such a period for overlapping with an earlier one, and for losing its key when that one is
    * reclaimed. Fencing tokens must still increase, and a fence must still protect the data.
    */
-  excuses({ promise, locks }: Violation, history: History): boolean {
-    const [token = 0, otherToken = 0] = locks.map((lock) => tokenOf(lock, history));
-    if (promise === 'linearizable' || promise === 'deadline') return this.#periodOf(token) !== undefined;
-    const period = this.#periodOf(Math.max(token, otherToken));
-    return promise === 'exclusion' && period !== undefined && Math.min(token, otherToken) < period.firstToken;
+  excuses({ promise, locks, reliesOn }: Violation, history: History): boolean {
+    if (!reliesOn.includes('amnesia')) return false;
+    const tokens = locks.map((lock) => tokenOf(lock, history) ?? Number.NaN);
+    if (promise === 'linearizable' || promise === 'deadline') return this.#periodOf(tokens[0]!) !== undefined;
+    const period = this.#periodOf(Math.max(...tokens));
+    return OVERLAPS.includes(promise) && period !== undefined && Math.min(...tokens) < period.firstToken;
   }
 
   #periodOf(token: number): UnwitnessedPeriod | undefined {

@@ -48,7 +48,7 @@ export function listLocksUnderTest(
  * Short runs with several data losses each. A loss in a long run rarely reaches back to the server's first lock, or
  * follows another loss closely.
  */
-export function dataLossLockUnderTest(without: TidelockOptions['without'] = {}): LockUnderTest {
+export function listLocksUnderDataLoss(without: TidelockOptions['without'] = {}): readonly LockUnderTest[] {
   const workloadOf = planner(fc, {
     instances: [1, 1, 3],
     clients: [3],
@@ -69,7 +69,10 @@ export function dataLossLockUnderTest(without: TidelockOptions['without'] = {}):
       .sort((a, b) => a.atMs - b.atMs);
     return { ...workloadOf(seed), faults };
   };
-  return { adapter: tidelockAdapter({ name: 'tidelock, repeated data loss', without }), planOf };
+  return KINDS.map(([{ name = 'tidelock', ...options }]) => ({
+    adapter: tidelockAdapter({ ...options, name: `${name}, repeated data loss`, without }),
+    planOf,
+  }));
 }
 
 export function dropInLockUnderTest(rounds: number): LockUnderTest {
