@@ -11,6 +11,7 @@
 --- @include "part/head"
 --- @include "part/clock"
 --- @include "part/server-id"
+--- @include "part/token-clock"
 
 local step, reach, given = ARGV[4], tonumber(ARGV[5]), ARGV[6]
 local server = string.find(ARGV[3], 'run-id', 1, true) and info('server') or ''
@@ -28,15 +29,19 @@ local function write(...)
   return 'admitted'
 end
 
-local kept = redis.call('HMGET', KEYS[1], 'high', 'until', 'mark', 'begun', 'since', 'grace', 'ended')
+local kept = redis.call('HMGET', KEYS[1], 'high', 'until', 'mark', 'begun', 'since', 'grace', 'ended', 'floor')
 local high, until_ms, mark = tonumber(kept[1]), tonumber(kept[2]), kept[3]
 local is_marked = mark
   and string.find(' ' .. given .. ' ', ' ' .. mark .. ' ', 1, true)
   and string.sub(mark, 1, #run_now + 1) == run_now .. '|'
 local is_outside = not high or (is_quorum and mark and not kept[4] and not until_ms)
 if step == 'bootstrap' and is_outside and is_marked then
-  local first = string.format('%.0f', math.max(high or 0, reach > 0 and reach or now_ms()))
-  return tagged(write('high', first, 'floor', first, 'run', run_now, 'begun', given))
+  local first = math.max(high or 0, reach > 0 and reach or now_ms())
+  -- The floor overrides any counter that has survived the previous record. One above `latest` would look like a data
+  -- loss (`has_late_loss` in check/older-versions.lua).
+  local latest = token_at((tonumber(kept[5]) or math.huge) + (tonumber(kept[6]) or 0))
+  local floor = string.format('%.0f', math.max(tonumber(kept[8]) or 0, math.min(first, latest)))
+  return tagged(write('high', string.format('%.0f', first), 'floor', floor, 'run', run_now, 'begun', given))
 elseif step == 'quarantine' and is_outside then
   -- On a promoted replica, `since` is in the future, because the old master may still grant locks.
   local ends_ms = math.max(now_ms(), tonumber(kept[5]) or 0) + given

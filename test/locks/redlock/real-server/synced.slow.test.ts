@@ -194,4 +194,19 @@ describe.skipIf(!oracleAvailable)('a server with appendfsync always (needs redis
     await restart(replica);
     expect(await grantsLocks(replica)).toBe(false);
   });
+
+  it("doesn't mistake a quorum that started late for one that has lost data", async () => {
+    const servers = await Promise.all([start(), start(), start()]);
+    const connections = servers.map((server) => ioredis(server));
+    const locks = new Redlock(connections, { ttlMs: 1_000, maxTtlMs: 1_000 });
+    await servers[2].kill();
+    await expect(locks.acquire('job', { waitMs: 1_500 })).rejects.toThrow('could not acquire');
+    await servers[2].restart();
+    await use(locks);
+    await locks.close();
+    for (const server of servers.slice(0, 2)) await restart(server);
+    await use(new Redlock(connections, { ttlMs: 1_000, maxTtlMs: 1_000 }));
+    const later = new Redlock(connections, { maxTtlMs: 120_000, waitMs: 2_000 });
+    expect(await later.using('job', () => 'granted')).toBe('granted');
+  });
 });
