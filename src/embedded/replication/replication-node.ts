@@ -213,7 +213,12 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
     this.#masterLink?.applyReceivedWrites();
   }
 
+  forgetPromotion(): void {
+    this.stream.history.clearSecondId();
+  }
+
   dataReplaced(): void {
+    this.forgetPromotion();
     if (this.stream.currentPosition === undefined) return;
     this.stream.startNewHistory();
     this.replicas.disconnectAll();

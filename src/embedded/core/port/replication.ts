@@ -63,6 +63,8 @@ export interface Replication {
   applyReceivedWrites(): void;
   /** Call this after the dataset was replaced without propagating commands. Replicas then need a full resync. */
   dataReplaced(): void;
+  /** Clears `master_replid2`, so that lock clients don't mistake a test's reset for a failback that has lost data. */
+  forgetPromotion(): void;
   /** Call this before checking a client's request, so that a replica first applies the writes that it has received. */
   beforeRequest(command: Command, session: Session): void;
   /** Returns an error if a command with this FLAGS mask isn't allowed in the current role, otherwise undefined. */

@@ -69,8 +69,12 @@ export class ReplicationHistory {
   adoptPosition(id: string, offset: number): void {
     this.#id = id;
     this.offset = offset;
+    this.clearSecondId();
+    if (this.backlog !== undefined) this.backlog = new Backlog(this.backlog.limitBytes);
+  }
+
+  clearSecondId(): void {
     this.secondId = NO_REPLICATION_ID;
     this.secondOffset = -1;
-    if (this.backlog !== undefined) this.backlog = new Backlog(this.backlog.limitBytes);
   }
 }

@@ -8,7 +8,9 @@ import type { StartedCluster, StartedNode, StartedReplicaSet } from '../../inter
 export function rollBack(engine: Engine, snapshot: Snapshot): void {
   engine.restore(snapshot);
   const { config, replication } = engine.core;
-  if (config.replicaof === '') replication.ifCreated?.promote();
+  if (config.replicaof !== '') return;
+  replication.ifCreated?.promote();
+  replication.ifCreated?.forgetPromotion();
 }
 
 /**
@@ -28,6 +30,9 @@ export function resetGroup(group: StartedCluster | StartedReplicaSet): void {
       restoreSetting(engine, 'min-replicas-to-write');
   }
   group.nodes.forEach(flushNode);
+  // On a cluster, lock clients would suspect any change of the ID. Groups of 0.11 and earlier lack the method.
+  for (const { core } of running)
+    if (core.cluster === undefined) core.replication.ifCreated?.forgetPromotion?.();
   for (const engine of running) if (isOutOfMemory(engine)) restoreSetting(engine, 'maxmemory');
 }
 

@@ -43,6 +43,33 @@ it.each(
   expect(await locks.tryAcquire('order')).toBeDefined();
 });
 
+it('a restore after a promotion starts no grace period', async () => {
+  const engine = new Engine();
+  onTestFinished(() => engine.close());
+  const blank = engine.snapshot();
+  await using locks = new Redlock([engine]);
+  await locks.using('order', () => {});
+  engine.call('REPLICAOF', '127.0.0.1', (await engine.listen()).port);
+  engine.call('REPLICAOF', 'NO', 'ONE');
+  engine.restore(blank);
+  expect(await locks.tryAcquire('order')).toBeDefined();
+});
+
+it('a reset after a replica set has failed over and back starts no grace period', async () => {
+  const replicaSet = await ReplicaSet.start({ clock: 'manual', replicas: 1 });
+  onTestFinished(() => replicaSet.close());
+  const { master } = replicaSet;
+  await using locks = new Redlock([master.engine]);
+  await locks.using('order', () => {});
+  for (let count = 0; count < 2; count++) {
+    replicaSet.failover({ planned: true });
+    replicaSet.advance(30_000);
+  }
+  expect(replicaSet.master).toBe(master);
+  Object.assign(new Servers(), { replicaSet }).reset();
+  expect(await locks.tryAcquire('order')).toBeDefined();
+});
+
 type Node = ClusterNode & ReplicaSetNode;
 
 describe.each(['cluster', 'replicaSet'] as const)('on the nodes of servers.%s', (kind) => {
