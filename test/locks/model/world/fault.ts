@@ -4,7 +4,7 @@ import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import { tokenAt } from '../../invariant/rules.ts';
 import { type Dataset, type Entry, fieldOf } from '../machine/server.ts';
 import { GRACE_MS, LOADED_KEYS, MAX_START_MS, OLD_MASTER_MS } from './assumption.ts';
-import { clockOf, holdersIn, hostKeyOf, hostOf, infoOf, recordKeyOf } from './host.ts';
+import { clockOf, holdersIn, hostKeyOf, hostOf, infoOf, isLockKey, recordKeyOf } from './host.ts';
 import { isOutside, noteOwedLocks } from './invariant.ts';
 import type { Run } from './run.ts';
 import { ownRulesOf } from './setting.ts';
@@ -215,7 +215,10 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
   // A restart takes no time here, but a real server can't date its new record with the same millisecond as the lost one.
   const isBlank = hasLostRecord && after.every(({ expiresAtMs }) => expiresAtMs < 0);
   const master = isBlank ? { ...next, clockMs: next.clockMs + state.ids } : next;
-  if (afterMs > 0 || JSON.stringify(before) !== JSON.stringify(after)) {
+  // `clock-rate`: keys expire early on a successor whose clock is ahead. Only a grace period makes up for that.
+  const skipsGrace = ownRulesOf(setting).some(({ restart }) => restart === 'disk' || restart === 'nothing');
+  const shortensLocks = skipsGrace && next.clockMs > server.master.clockMs && after.some(isLockKey);
+  if (afterMs > 0 || shortensLocks || JSON.stringify(before) !== JSON.stringify(after)) {
     server.hasLostData = true;
     noteLoss(run, master);
   }
