@@ -34,6 +34,7 @@ interface ParameterUse extends Partial<Omit<ParameterFacts, 'name'>> {
 }
 
 export class ParameterUses {
+  readonly block: Block;
   readonly #factsByParameter = new Map<string, ParameterFacts>();
   /** The variables that hold an element of KEYS or ARGV. */
   readonly #useByVariable = new Map<Variable, ParameterUse>();
@@ -51,6 +52,7 @@ export class ParameterUses {
 
   /** @param parameters the parameters of a library function, which take the place of KEYS and ARGV */
   constructor(block: Block, parameters?: readonly Variable[]) {
+    this.block = block;
     this.#parameterListOf = (e) => parameterListOf(e, parameters);
     walk(block, (node) => this.#visit(node));
   }
@@ -81,6 +83,11 @@ export class ParameterUses {
   argumentPositionOf(e: Expression): number | undefined {
     const use = this.#resolveUse(e);
     return use?.list === 'ARGV' ? use.position : undefined;
+  }
+
+  /** Whether an expression is `#ARGV`. */
+  isArgumentCount(e: Expression): boolean {
+    return e.kind === 'unary' && e.operator === '#' && this.#parameterListOf(e.operand) === 'ARGV';
   }
 
   #getOrCreateFacts(list: ParameterListName, position: number): ParameterFacts {

@@ -113,9 +113,9 @@ export class SignatureInference {
   /** @throws Error if a `tidelock: returns` comment is invalid */
   infer({ body, comments: luaComments, minKeys = 0 }: InferenceTarget): Signature {
     const comments = toText(bytes(luaComments.map(({ text }) => text).join('\n')));
-    const analysis = this.#analyseValues(body);
     const { block } = body ?? this.#chunk;
     const uses = new ParameterUses(block, body?.parameters);
+    const analysis = this.#analyseValues(body, uses);
     const words = inferParameters(
       uses,
       { comments, minKeys },
@@ -137,7 +137,7 @@ export class SignatureInference {
   }
 
   /** Returns undefined if the script is too complex. Once that has happened, the other functions aren't tried either. */
-  #analyseValues(body: FunctionBody | undefined) {
+  #analyseValues(body: FunctionBody | undefined, uses: ParameterUses) {
     const [budget, tables] = [this.#budget, this.#tables];
     if (tables === undefined || budget.skipped.length > 0) return undefined;
     const { block } = this.#chunk;
@@ -146,7 +146,7 @@ export class SignatureInference {
       analyseUntilStable({ ...this.#chunk, block: { ...block, statements } }, body, {
         budget,
         sandboxes: this.#sandboxes,
-        valueReviser: new ValueReviser(tables, this.#numberVariables),
+        valueReviser: new ValueReviser(tables, this.#numberVariables, uses),
       }),
     );
   }

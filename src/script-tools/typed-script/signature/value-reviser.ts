@@ -13,11 +13,14 @@ import {
   REPLY_FORM,
   REPLY_FORM_BY_FIELD,
   replyFormOf,
+  SOURCE,
   TYPE,
   UNKNOWN,
   type Value,
   withFacts,
 } from '../../lint/value/value.ts';
+import { isGuarded } from './argument-guard.ts';
+import type { ParameterUses } from './infer.ts';
 import type { AllocationSite, TableWrite, TableWrites } from './table-writes.ts';
 
 /** Commands whose string replies are always numbers. */
@@ -36,9 +39,15 @@ export class ValueReviser {
   readonly #seenSites = new Set<AllocationSite>();
 
   readonly #numberVariables: ReadonlySet<Variable>;
+  readonly #parameterUses: ParameterUses;
 
   /** @param numberVariables the variables that are always numbers */
-  constructor(tableWrites: TableWrites, numberVariables: ReadonlySet<Variable>) {
+  constructor(
+    tableWrites: TableWrites,
+    numberVariables: ReadonlySet<Variable>,
+    parameterUses: ParameterUses,
+  ) {
+    this.#parameterUses = parameterUses;
     this.#numberVariables = numberVariables;
     this.#tableWrites = tableWrites;
   }
@@ -157,8 +166,10 @@ export class ValueReviser {
     if (e === undefined) return false;
     if (e.kind === 'string' || (e.kind === 'binary' && e.operator === '..')) return true;
     if (this.#isCaughtError(e)) return true;
-    const { types, scriptArgument } = this.#valueByExpression.get(e) ?? UNKNOWN;
-    if (types === TYPE.string || scriptArgument?.isNumber === false) return true;
+    const { types, scriptArgument, sourceBits } = this.#valueByExpression.get(e) ?? UNKNOWN;
+    if (types === TYPE.string) return true;
+    if (scriptArgument?.isNumber === false)
+      return sourceBits !== SOURCE.args || this.#isPassed(e, scriptArgument.position);
     if (e.kind !== 'name' || e.variable?.kind !== 'parameter' || e.variable.assignmentOffsets.length > 0)
       return false;
     const { variable } = e;
@@ -166,6 +177,15 @@ export class ValueReviser {
     return (
       calls.length > 0 &&
       calls.every(({ call, parameters }) => this.#isErrorMessage(call.args[parameters.indexOf(variable)]))
+    );
+  }
+
+  /** Whether every call that evaluates `e` has an argument at this position. */
+  #isPassed(e: Expression, position: number): boolean {
+    const uses = this.#parameterUses;
+    return (
+      !uses.factsAt('ARGV', position).isOptional ||
+      isGuarded([...this.#tableWrites.tree.ancestorsOf(e)], position, uses)
     );
   }
 

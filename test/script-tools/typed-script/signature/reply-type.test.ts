@@ -132,6 +132,13 @@ it.each<[type: string, source: string, ...calls: (readonly string[])[]]>([
     ['b'],
   ],
   ['unknown', 'local function fail(why) return {err = why} end return fail(nil)', []],
+  ['unknown', 'if #ARGV > 0 then return 1 end return {err = ARGV[1]}', []],
+  ['number', "if ARGV[1] == 'a' then return {err = ARGV[2]} end return 1", ['b', 'c']],
+  ['number', 'if ARGV[1] then return {err = ARGV[1]} end return 1', []],
+  ['number', 'local why = ARGV[1] if why then return {err = why} end return 1', []],
+  ['number', "if ARGV[1] == 'a' then return {err = ARGV[2] or 'no'} end return 1", ['b']],
+  ['number', 'if #ARGV > 0 then return {err = ARGV[1]} end return 1', []],
+  ['number', 'if #ARGV < 1 then return 1 end return {err = ARGV[1]}', []],
   ['unknown', "local r = redis.pcall('LRANGE', KEYS[1], 0, -1) return {err = r.err}", []],
   [
     'unknown',
@@ -162,6 +169,34 @@ it.each<[type: string, source: string, ...calls: (readonly string[])[]]>([
   for (const args of calls) {
     const value = new Engine().eval(source, ['k'], args);
     expect(matchesType(value, type), `${JSON.stringify(value)} is ${type}`).toBe(true);
+  }
+});
+
+it.each([
+  'if TEST then return {err = ARGV[2]} end return 1',
+  'if TEST then return 1 else return {err = ARGV[2]} end',
+  "if TEST then redis.call('PING') return 1 end return {err = ARGV[2]}",
+  'return (TEST) and {err = ARGV[2]} or 1',
+])('treats an optional argument as an error message exactly if it is guarded in: %s', (template) => {
+  const engine = new Engine();
+  const counts = ['<', '<=', '>', '>=', '==', '~='].flatMap((operator) =>
+    [1, 2].map((limit) => `#ARGV ${operator} ${limit}`),
+  );
+  const others = [
+    'ARGV[1]',
+    'ARGV[2]',
+    'not ARGV[2]',
+    'ARGV[2] == nil',
+    "ARGV[2] ~= 'a'",
+    'ARGV[1] and ARGV[2]',
+    'ARGV[1] or ARGV[2]',
+  ];
+  for (const condition of [...counts, ...others]) {
+    const source = `if #ARGV > 0 then redis.call('PING') end ${template.replace('TEST', condition)}`;
+    const mayBeList = [[], ['a']].some((args) =>
+      Array.isArray(resultOf(() => engine.eval(source, [], args))),
+    );
+    expect(read(fromText(source))?.reply, source).toBe(mayBeList ? 'unknown' : 'number');
   }
 });
 
