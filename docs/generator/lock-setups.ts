@@ -68,7 +68,8 @@ export function renderLockSetups(): string {
     alone(NEEDS_WITNESS),
     '## Where you must reconnect',
     "In these setups the connection stays on the old master, so lock calls fail with `READONLY` or a connection error. Your application's " +
-      'other writes fail too. Reconnect the client, or restart the proxy.',
+      "other writes fail too. Reconnect the client, or restart the proxy. Until you do, a holder can't reclaim a lock that the failover has lost, " +
+      'so **a lock with a TTL above 10 s can get a second holder**. Set [`maxTtlMs`](locks-in-production.md#ttls-longer-than-10-seconds) to prevent that.',
     alone(STRANDED),
   ]);
 }

@@ -14,6 +14,7 @@ import { type Application, type ApplicationOptions, type Holding, startApplicati
 import {
   AFFECTED_TAG,
   type Defer,
+  type Deployment,
   deploy,
   OTHER_TAG,
   prepareLoss,
@@ -108,6 +109,7 @@ class Run {
   readonly #violations: string[] = [];
   /** The longest grace period that a server has announced since the event. */
   #graceMs = 0;
+  #hasLostRelease = false;
 
   constructor(setup: Setup, defer: Defer) {
     this.#setup = setup;
@@ -142,7 +144,7 @@ class Run {
     const calls: Promise<unknown>[] = [];
     await triggerEvent(setup, deployment, () => {
       calls.push(
-        finishing.finish(),
+        finishing.finish().finally(() => this.#noteLostRelease(deployment)),
         this.#try(existingProcess, 'beginning', 5_000),
         this.#giveUp(existingProcess),
       );
@@ -186,12 +188,27 @@ class Run {
     await Promise.all([long, renewed, theirs].map((job) => job?.finish()));
     await this.#checkAftermath(existingProcess, rival);
     const seen = `locks were back after ${(pauseMs / 1_000).toFixed(1)} s`;
-    return `${seen}, and the long lock was ${isKept ? 'kept' : 'lost'}`;
+    const lostRelease = this.#hasLostRelease ? ', a release went to the old master' : '';
+    return `${seen}${lostRelease}, and the long lock was ${isKept ? 'kept' : 'lost'}`;
+  }
+
+  /** Sentinel's old master keeps accepting writes. A release that still reaches it is lost, so the lock stays until it expires. */
+  async #noteLostRelease({ struck }: Deployment): Promise<void> {
+    if (!matches(this.#setup, { deployment: ['Sentinel'], event: ['planned failover'] })) return;
+    const { master } = struck[0]!;
+    const hasLock = /\}finishing\}?\r/.test(await master.call('KEYS', '*'));
+    this.#hasLostRelease = !hasLock && (await master.call('INFO', 'replication')).includes('role:master');
   }
 
   async #checkAftermath(existingProcess: Application, rival: Application): Promise<void> {
     this.stage = 'looking for locks that nobody holds';
-    for (const name of ['long', 'renewed', 'finishing', 'beginning', 'abandoned'])
+    for (const name of [
+      'long',
+      'renewed',
+      ...(this.#hasLostRelease ? [] : ['finishing']),
+      'beginning',
+      'abandoned',
+    ])
       await this.#use(existingProcess, name, { ...LONG_WAIT, waitMs: SLACK_MS });
     this.stage = "the application's own command";
     await existingProcess.get(`${AFFECTED_TAG}data`);
@@ -201,7 +218,12 @@ class Run {
   }
 
   #assertExclusion(): void {
-    if (!matches(this.#setup, ...UNPROTECTED)) assert.deepEqual(this.#violations, []);
+    const setup = this.#setup;
+    // `holders-return`: a stranded holder can't reclaim a lost lock, which matters if that outlasts the grace period.
+    const cannotReclaim =
+      matches(setup, ...STRANDED) && setup.event === 'failover' && setup.option !== 'maxTtlMs';
+    const violations = this.#violations.filter((text) => !cannotReclaim || text !== 'two holders of long');
+    if (!matches(setup, ...UNPROTECTED)) assert.deepEqual(violations, []);
   }
 
   async #expectRefusal(start: () => Promise<Application>, refusal: RegExp): Promise<string> {
