@@ -100,7 +100,8 @@ class CheckingPool extends EnginePool {
       const checked = (id: string, keys: readonly string[], args: readonly string[]) => {
         const read = () =>
           keys.filter((key) => engine.call('EXISTS', key) === 1).map((key) => readEntry(engine, key));
-        const [before, script] = [read(), this.#names.get(id) ?? ''];
+        const before = read();
+        const script = this.#names.get(id) ?? '';
         const reply = evaluate(id, keys, args);
         const [seconds, micros] = engine.call('TIME') as [string, string];
         const nowMs = 1_000 * Number(seconds) + Math.floor(Number(micros) / 1_000);

@@ -129,7 +129,8 @@ export class RestartMonitor {
       lastTerm,
     ] = args;
     const { restart, servers, quarantinesNewServers } = this.#rules;
-    const [last, nowMs] = [this.#lastChecks.get(record), this.#world.monotonicMs()];
+    const last = this.#lastChecks.get(record);
+    const nowMs = this.#world.monotonicMs();
     const has = (flag: string) => flags.split(' ').includes(flag);
     if (has('is_alone') !== (servers === 1) || has('distrusts_new') !== quarantinesNewServers)
       return 'flags that contradict its options';

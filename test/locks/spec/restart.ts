@@ -231,10 +231,8 @@ export function check(server: Server, knowledge: Knowledge): Reply {
   const { record, nowMs, client, host } = server;
   const { facts, isSweep } = knowledge;
   const now = observe(server, knowledge);
-  const [hadJoined, isMissing] = [
-    record.high !== undefined,
-    record.high === undefined && record.since === undefined,
-  ];
+  const hadJoined = record.high !== undefined;
+  const isMissing = record.high === undefined && record.since === undefined;
   const isUnused = record.since === undefined && !record.run && record.begun === undefined;
   if (client.restart === 'nothing') {
     protectTokens(server, now, true);
@@ -313,7 +311,8 @@ export function check(server: Server, knowledge: Knowledge): Reply {
     else if (isMissing || (key.expiresAtMs ?? 0) > nowMs) key.expiresAtMs = neededUntilMs + graceMs;
   const policy = knowledge.isFirstCheck ? now.seen?.evictionPolicy : undefined;
   const leftMs = Math.max(0, (record.until ?? 0) - nowMs);
-  const [hasBegun, epoch] = [Number(isLengthened && !wasWaiting), host.cluster?.epoch ?? '-'];
+  const hasBegun = Number(isLengthened && !wasWaiting);
+  const epoch = host.cluster?.epoch ?? '-';
   return [
     'checked',
     signs,

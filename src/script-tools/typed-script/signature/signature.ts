@@ -138,7 +138,8 @@ export class SignatureInference {
 
   /** Returns undefined if the script is too complex. Once that has happened, the other functions aren't tried either. */
   #analyseValues(body: FunctionBody | undefined, uses: ParameterUses) {
-    const [budget, tables] = [this.#budget, this.#tables];
+    const budget = this.#budget;
+    const tables = this.#tables;
     if (tables === undefined || budget.skipped.length > 0) return undefined;
     const { block } = this.#chunk;
     const statements = block.statements.filter((each) => (this.#ownerByStatement.get(each) ?? body) === body);

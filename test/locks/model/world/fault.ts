@@ -190,7 +190,8 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
   const server = run.server(index);
   const keysOf = (data: Dataset) =>
     setting.runner.copy(data, 'snapshot').entries.filter(({ key }) => !key.includes(':memory'));
-  const [before, after] = [keysOf(server.master.data), keysOf(next.data)];
+  const before = keysOf(server.master.data);
+  const after = keysOf(next.data);
   noteOwedLocks(run, server, server.master);
   if (next.clockMs < server.master.clockMs - GRACE_MS) run.breaks('clock-after-loss');
   // A record only reveals a loss if it names an earlier process, or comes with a witness key.
