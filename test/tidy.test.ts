@@ -65,6 +65,21 @@ const RESTRICTED: readonly (readonly [code: RegExp, files: RegExp, instead: stri
     /^vm\/runtime\/host\.ts$/,
     'compile with src/vm/fengari/parser.ts: src/vm/dump serves only string.dump',
   ],
+  [
+    /OBSERVER_KEY|'tidelock\.(observer|explor)/,
+    /^base\/debug\/observer\.ts$|^test-tools\/race\//,
+    'use src/base/debug/observer.ts',
+  ],
+  [
+    /\bfindObserver\(/,
+    /\/(observer|async-context|diagnosis|sql-fence|engine\/transport|define-library)\.ts$/,
+    'behave the same under the race explorer, with runOutsideSchedule if necessary',
+  ],
+  [
+    /\(globalThis\b|\bglobalThis[.[]/,
+    /^(?!locks\/|client\/)|\/outside-trace\.ts$/,
+    'add no hook beside src/base/debug/observer.ts',
+  ],
 ];
 
 /** Mutable module-level variables, each with the reason why engines can't affect each other through it. */

@@ -1,5 +1,5 @@
 /** Runs scripts and functions on an embedded engine. */
-import { ENGINE_SCRIPT_KEY } from '../../base/debug/exploration.ts';
+import { findObserver } from '../../base/debug/observer.ts';
 import type { Script } from '../instance.ts';
 import { stringsToBuffers, toRawCommand } from '../transport/raw.ts';
 import { type Operands, ScriptCall, type ScriptCommand, type Transport } from '../transport/sender.ts';
@@ -11,7 +11,7 @@ export function evaluateInEngine(
   keys: readonly string[],
   args: readonly string[],
 ): unknown {
-  Reflect.get(globalThis, ENGINE_SCRIPT_KEY)?.();
+  findObserver()?.onEngineScript();
   return runInEngine(engine, new ScriptCall(script, keys, args));
 }
 

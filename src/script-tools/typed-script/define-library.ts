@@ -3,7 +3,7 @@
  * `tidelock bundle` and `.lua` imports generate these definitions, and give each version of a library its own names.
  */
 
-import { EXPLORING_KEY } from '../../base/debug/exploration.ts';
+import { findObserver } from '../../base/debug/observer.ts';
 import { isError } from '../../base/error.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
 import { optionNames, warnOfUnknownOptions } from '../../base/option-name.ts';
@@ -210,7 +210,7 @@ const isMissingFunction = (error: unknown): boolean => hasMessage(error, 'ERR Fu
 function loadAhead(client: ScriptClient, connection: Connection | undefined, library: ClientLibrary) {
   if (connection === undefined || wasSent(connection, library.name)) return undefined;
   // A schedule and its replay token must not depend on what a connection has sent in earlier schedules.
-  if (Reflect.get(globalThis, EXPLORING_KEY) === true) return undefined;
+  if (findObserver() !== undefined) return undefined;
   let loads: readonly { readonly master: Master; readonly wasMissing: Promise<boolean> }[] = [];
   const loadIfNew = async (master: Master) =>
     !(master.connection && wasSent(master.connection, library.name)) &&

@@ -2,17 +2,22 @@
  * Explains mistakes with the fences that compare tokens. They must not replace a foreign token, as the transaction fence does:
  * a holder that entered again would then commit what it had read before.
  */
+
+import { findObserver, runOutsideSchedule } from '../../../base/debug/observer.ts';
 import { warnOnce } from '../../../base/input/warning.ts';
-import { findLockView } from '../hold/lock-view.ts';
-import { isExploring } from '../scheduling/async-context.ts';
+import { findLockView, type LockView } from '../hold/lock-view.ts';
+
+/** Whether a lock is known to have been removed from Redis, so that a fence's rejection needs no further explanation. */
+export function isKnownLost({ value }: LockView): boolean {
+  return findObserver()?.hasRemovedLock(value) === true;
+}
 
 /** Whether Redis confirms that a rejected holder still has its exclusive lock, which rules out a later holder. */
 export async function isStillHolder(fenced: object): Promise<boolean> {
-  // More requests would change the race explorer's schedules, and break replay codes.
-  if (isExploring()) return false;
   const view = findLockView(fenced);
+  if (view?.kind !== 'exclusive' || isKnownLost(view)) return false;
   // Without an answer, the fence's own error stands.
-  return view?.kind === 'exclusive' && view.confirm().catch(() => false);
+  return runOutsideSchedule(() => view.confirm()).catch(() => false);
 }
 
 export function warnIfPermit(fenced: object): void {

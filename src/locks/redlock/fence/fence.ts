@@ -28,8 +28,8 @@ export interface Fenced {
  * - `'foreign-token'`: you still hold the lock, but the resource has a larger token from another Redis, prefix or lock name.
  *   The message says how to reset it.
  *
- * Only start over after `'stale'`. The last two reasons need Redis to confirm your lock. If it can't, or if you pass a bare token
- * or run under `explore`, they are reported as `'stale'`.
+ * Only start over after `'stale'`. The last two reasons need Redis to confirm your lock. If it can't, or if you pass a bare token,
+ * they are reported as `'stale'`.
  */
 export type StaleReason = 'stale' | 'not-entered' | 'missing-row' | 'foreign-token';
 

@@ -9,6 +9,7 @@
 import { createHash } from 'node:crypto';
 import enter from '../../../../lua/fence/enter.lua';
 import touch from '../../../../lua/fence/touch.lua';
+import { runOutsideSchedule } from '../../../base/debug/observer.ts';
 import { isError } from '../../../base/error.ts';
 import { addGuardOperands, FENCE_TAG_PREFIX, insertGuard } from '../../../base/fence/fenced-script.ts';
 import { checkInteger } from '../../../base/input/option-value.ts';
@@ -32,7 +33,6 @@ import {
 import { BUFFERS_UNSUPPORTED } from '../../../client/transport/raw.ts';
 import { ScriptCall } from '../../../client/transport/sender.ts';
 import { checkPrefix } from '../option.ts';
-import { isExploring } from '../scheduling/async-context.ts';
 import { isStillHolder, warnIfPermit } from './diagnosis.ts';
 import { assertFenced, type Fenced, OutcomeUnknown, StaleToken } from './fence.ts';
 import { withGuard } from './guard.ts';
@@ -251,9 +251,8 @@ export class RedisFence {
     return call;
   }
 
-  /** The race explorer doesn't mix up replies. There, a random tag would shift the caller's seeded numbers, and break replay codes. */
   #createTag(): string {
-    return FENCE_TAG_PREFIX + (isExploring() ? '0' : this.#world.randomName(TAG_BYTES));
+    return FENCE_TAG_PREFIX + runOutsideSchedule(() => this.#world.randomName(TAG_BYTES));
   }
 
   /** Returns the reply of the user's script, or throws the fence's verdict. Either must come with the call's tag. */

@@ -4,7 +4,7 @@
  * statements of two holders at every isolation level. Works with any driver that supports parameters.
  */
 
-import { FENCE_COLUMN_KEY } from '../../../base/debug/exploration.ts';
+import { findObserver, runOutsideSchedule } from '../../../base/debug/observer.ts';
 import { checkOneOf } from '../../../base/input/option-value.ts';
 import { warnOnce } from '../../../base/input/warning.ts';
 import { optionNames, warnOfUnknownOptions } from '../../../base/option-name.ts';
@@ -116,7 +116,7 @@ export class SqlFence {
   async enter(fenced: Pick<Fenced, 'token'>, row: SqlRow): Promise<void> {
     assertFenced(fenced);
     warnIfPermit(fenced);
-    Reflect.get(globalThis, FENCE_COLUMN_KEY)?.(this.#column);
+    findObserver()?.onFenceColumn(this.#column);
     const statement = new Statement(this.#formatPlaceholder);
     statement
       .appendSql(`UPDATE ${checkIdentifier(row.table)} SET ${this.#column} = `)
@@ -202,7 +202,7 @@ export class SqlFence {
       if (await this.#hasRow(row, token)) return 'foreign-token';
       return (await this.#hasRow(row)) ? 'stale' : 'missing-row';
     };
-    const reason = await findReason().catch(() => 'stale' as const);
+    const reason = await runOutsideSchedule(findReason).catch(() => 'stale' as const);
     // A later holder may have changed the row since Redis answered.
     if (reason === 'stale' || !(await isStillHolder(fenced))) return;
     const detail = `set the column ${this.#column} to NULL`;

@@ -129,6 +129,8 @@ export class Step {
   /** Whether the step has run a query on a driver that tidelock hooks. */
   usesDatabase = false;
   hasWritten = false;
+  /** Whether the step is a check of tidelock's own, which no schedule lists. */
+  isHidden = false;
   /** Whether the step has acquired a lock that another caller had lost. */
   takesOverLock = false;
   operations: readonly Operation[] = [];

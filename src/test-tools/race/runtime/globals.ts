@@ -7,7 +7,6 @@ import crypto from 'node:crypto';
 import timers from 'node:timers';
 import timersPromises from 'node:timers/promises';
 import { NS_PER_MS } from '../../../base/clock/time-units.ts';
-import { EXPLORING_KEY } from '../../../base/debug/exploration.ts';
 import {
   nextTick,
   realClearTimeout,
@@ -34,10 +33,7 @@ export function createWorld(runtime: RaceRuntime): World {
     nowMs: () => runtime.clock.nowMsFor(runtime.context.actor),
     nowMicros: () => world.nowMs() * 1000,
     monotonicMs: () => runtime.clock.elapsedMs + runtime.context.actor.skippedMs,
-    random: () => {
-      runtime.hasUsedRandom = true;
-      return runtime.context.actor.random.random();
-    },
+    random: () => runtime.drawRandom(),
     randomName: (bytes) => randomHex(world.random, bytes),
     defer: (callback) => void realSetImmediate(callback),
     setTimer: (callback, delayMs) => {
@@ -108,7 +104,6 @@ export function patchTime(runtime: RaceRuntime, world: World, patches: Patches):
     runtime.hasReadDate ||= runtime.context.isInsideCall !== true;
     return world.nowMs();
   };
-  patches.define(globalThis, EXPLORING_KEY, { value: true });
   patches.assign(globalThis, {
     ...own,
     Date: createVirtualDate({ ...world, nowMs }),

@@ -1,18 +1,18 @@
 /** Keeps track of the locks that tidelock's clients grant to the callers, and of those that a fault has taken away. */
-import type { ExploredLock, ExploredRequest } from '../../../base/debug/exploration.ts';
+import type { ObservedLock, ObservedRequest } from '../../../base/debug/observer.ts';
 import type { Actor, Step } from './actor.ts';
 
 export interface Grant {
   readonly actor: Actor;
-  readonly lock: ExploredLock;
+  readonly lock: ObservedLock;
   /** Undefined if the acquisition wasn't a single step, as with `adopt`. */
-  readonly request: ExploredRequest | undefined;
+  readonly request: ObservedRequest | undefined;
   /** The keys that stored the lock when it was granted, named as in a footprint. */
   readonly keys: readonly string[];
 }
 
 /** Whether the holders of these grants keep a request waiting. */
-export function excludes(grants: readonly Grant[], { keys, options }: ExploredRequest): boolean {
+export function excludes(grants: readonly Grant[], { keys, options }: ObservedRequest): boolean {
   const rivals = grants.filter(
     ({ request }) =>
       request?.keys.some(({ lock }) => keys.some((key) => key.lock === lock)) &&

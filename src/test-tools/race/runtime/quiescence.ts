@@ -132,7 +132,9 @@ export class Quiescence {
 
   async #queryLockWaits(actors: readonly Actor[], waitedMs: number): Promise<LockWaitStatus> {
     const progressCount = countProgress(actors);
-    const calls = actors.reduce((sum, { openCalls }) => sum + openCalls.size, 0);
+    const calls = actors
+      .flatMap(({ openCalls }) => [...openCalls])
+      .filter(({ isHidden }) => !isHidden).length;
     const blocked = await this.#countBlockedQueries();
     return { waitedMs, progressCount, areBlocked: blocked === undefined ? undefined : blocked >= calls };
   }

@@ -2,10 +2,13 @@
  * Tracks which caller's code is running. All callers share one process, and often one copy of the application, so
  * AsyncLocalStorage tells them apart.
  */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { realClearTimeout, realSetImmediate, realSetTimeout } from '../../../base/event-loop.ts';
-import { Actor, type CallStack, type QueuePosition, type Step } from './actor.ts';
+import { realClearTimeout, realDateNow, realSetImmediate, realSetTimeout } from '../../../base/event-loop.ts';
+import { ManualWorld } from '../../../base/world.ts';
+import { Actor, type CallStack, type QueuePosition, Step } from './actor.ts';
 import { VirtualClock } from './clock.ts';
+import { isThenable } from './format-value.ts';
 import { GrantedLocks } from './granted-locks.ts';
 import { LateReplies } from './late-replies.ts';
 
@@ -19,6 +22,8 @@ export interface ActorContext {
   readonly isInsideCall?: boolean;
   readonly step?: Step | undefined;
   readonly sleeps?: CallSleeps | undefined;
+  /** Set inside `runOutsideSchedule`. It only applies while it is among the actor's open calls, because timers inherit it. */
+  readonly hiddenStep?: Step;
 }
 
 /** Lets a call to `steps` sleep on the virtual clock, once its method has been seen to wait for nothing but timers. */
@@ -72,6 +77,8 @@ export class RaceRuntime {
   readonly #storage = new AsyncLocalStorage<ActorContext>();
   /** The actor for the explorer's own client operations, such as reconnecting. */
   readonly #internalActor = new Actor(-1, 'hook');
+  /** Differs between explorations, because a fence's check may leave a row with a random name behind. */
+  readonly #hiddenRandom = new ManualWorld({ seed: realDateNow() % 2 ** 31 });
   #nextQueuePosition = 0;
   #tracedPromiseCount = 0;
   #endBriefWait: (() => void) | undefined;
@@ -90,7 +97,18 @@ export class RaceRuntime {
   /** The actor whose code is running, if its operations must wait for the scheduler. */
   get scheduledActor(): Actor | undefined {
     const { actor, isInsideCall } = this.context;
-    return actor.isScheduled && isInsideCall !== true ? actor : undefined;
+    return actor.isScheduled && isInsideCall !== true && !this.#isOutsideSchedule ? actor : undefined;
+  }
+
+  get #isOutsideSchedule(): boolean {
+    const { actor, hiddenStep } = this.context;
+    return hiddenStep !== undefined && actor.openCalls.has(hiddenStep);
+  }
+
+  drawRandom(): number {
+    if (this.#isOutsideSchedule) return this.#hiddenRandom.random();
+    this.hasUsedRandom = true;
+    return this.context.actor.random.random();
   }
 
   /** The actor that started the running code. Unlike `context`, this never falls back to the active actor. */
@@ -120,6 +138,25 @@ export class RaceRuntime {
   /** Runs the code of a driver or a mock, which bypasses the scheduler and uses real timers. */
   runInsideCall<Result>(work: () => Result): Result {
     return this.run({ ...this.context, isInsideCall: true }, work);
+  }
+
+  /** Runs a check of tidelock's own. Its requests run at once, and the scheduler waits for it as for a query. */
+  runOutsideSchedule<Result>(work: () => Result): Result {
+    const { context } = this;
+    const hiddenStep = Object.assign(new Step(context.actor), { isHidden: true });
+    const finish = () => {
+      context.actor.openCalls.delete(hiddenStep);
+      this.recordActivity();
+    };
+    context.actor.openCalls.add(hiddenStep);
+    let result: Result | undefined;
+    try {
+      result = this.run({ ...context, hiddenStep }, () => startIfLazy(work()));
+      return result;
+    } finally {
+      if (isThenable(result)) result.then(finish, finish);
+      else finish();
+    }
   }
 
   runUnscheduled<Result>(work: () => Result): Result {
@@ -211,4 +248,11 @@ export class RaceRuntime {
     this.#storage.disable();
     this.activeActor = this.#internalActor;
   }
+}
+
+/** A query builder runs its query each time that `then` is called, in the context of that call. */
+function startIfLazy<Result>(result: Result): Result {
+  return isThenable(result)
+    ? (new Promise((resolve, reject) => result.then(resolve, reject)) as Result)
+    : result;
 }

@@ -11,7 +11,7 @@
  * - After a takeover, a release runs as early as it can, and an acquisition right before its caller's next step. That only
  *   shortens the time for which a lock is held, so it is off once a step could tell, or if callers share variables.
  */
-import type { ExploredLock } from '../../../base/debug/exploration.ts';
+import type { ObservedLock } from '../../../base/debug/observer.ts';
 import { ALL_KEYS_RESOURCE, type KeyLocation, resourceName } from '../redis/server.ts';
 import { type Actor, type Footprint, isSameRelease, type Operation, type Step } from '../runtime/actor.ts';
 import type { Grant } from '../runtime/granted-locks.ts';
@@ -201,7 +201,7 @@ function isSilent({ lock, request }: Grant): boolean {
   return !lock.announcesLoss && request !== undefined && request.retryPolicy === undefined;
 }
 
-function watchChecks(lock: ExploredLock, onCheck: () => void): void {
+function watchChecks(lock: ObservedLock, onCheck: () => void): void {
   const get = () => {
     onCheck();
     return Reflect.get(Object.getPrototypeOf(lock), 'remainingMs', lock);
@@ -213,7 +213,7 @@ function watchChecks(lock: ExploredLock, onCheck: () => void): void {
  * Lets even the release of a lost lock succeed, as it does on a master that has been replaced. A holder that reports no
  * error must have done its work, which reveals a write that its successor has overwritten.
  */
-function concealLoss(lock: ExploredLock): void {
+function concealLoss(lock: ObservedLock): void {
   const release = lock.release.bind(lock);
   lock.release = async () => ({ ...(await release()), wasHeld: true });
   lock.leaveLocalQueue();

@@ -8,16 +8,13 @@
 import { AsyncResource } from 'node:async_hooks';
 import { fromText } from '../../../base/bytes.ts';
 import {
-  ENGINE_SCRIPT_KEY,
-  type ExploredCall,
-  type ExploredClient,
-  type ExploredLock,
-  type ExploredRequest,
-  FENCE_COLUMN_KEY,
-  LOCK_CALL_KEY,
-  LOST_LOCK_KEY,
-  type LockCallObserver,
-} from '../../../base/debug/exploration.ts';
+  OBSERVER_KEY,
+  type ObservedCall,
+  type ObservedClient,
+  type ObservedLock,
+  type ObservedRequest,
+  type Observer,
+} from '../../../base/debug/observer.ts';
 import { RealWorld, type World } from '../../../base/world.ts';
 import type { Patches } from '../../intercept/base/patches.ts';
 import { oncePerProcess } from '../../intercept/base/realm.ts';
@@ -29,7 +26,7 @@ import type { RaceRuntime } from '../runtime/race-runtime.ts';
 
 interface Waiter {
   readonly actor: Actor;
-  readonly request: ExploredRequest;
+  readonly request: ObservedRequest;
   readonly givesUpAtMs: number;
 }
 
@@ -38,6 +35,20 @@ interface Waiter {
  * fence in a database keeps its marks, and would reject the same tokens if they were issued again.
  */
 const highestTokens = oncePerProcess('race tokens', () => new Map<number, number>());
+
+/** Also defines the globals that the locks of 0.12 look for, because tidelock-redlock may be older than the explorer. */
+function publishObserver(patches: Patches, observer: Observer): void {
+  patches.define(globalThis, OBSERVER_KEY, { value: observer });
+  const releasedHooks = {
+    'tidelock.exploring': true,
+    'tidelock.exploring.lock-call': observer.observeLockCall,
+    'tidelock.exploring.lost-lock': observer.hasRemovedLock,
+    'tidelock.exploring.fence-column': observer.onFenceColumn,
+    'tidelock.exploring.engine-script': observer.onEngineScript,
+  };
+  for (const [name, value] of Object.entries(releasedHooks))
+    patches.define(globalThis, Symbol.for(name), { value });
+}
 
 export class LockSteps {
   hasSeenCalls = false;
@@ -57,25 +68,25 @@ export class LockSteps {
 
   install(world: World, patches: Patches): void {
     const patchedWorlds = new Set<object>([RealWorld.prototype]);
-    const observe: LockCallObserver = (realWorld) => {
-      if (this.#runtime.locks.areAtomic && !patchedWorlds.has(realWorld)) {
-        patchedWorlds.add(realWorld);
-        patchRealWorld(this.#runtime, world, patches, realWorld);
-      }
-      this.hasSeenCalls = true;
-      return this.#observeCall();
-    };
-    patches.define(globalThis, LOCK_CALL_KEY, { value: observe });
-    const isLost = (value: string) => this.#runtime.locks.losses.some(({ lock }) => lock.value === value);
-    patches.define(globalThis, LOST_LOCK_KEY, { value: isLost });
-    const learnColumn = (column: string) =>
-      this.#runtime.learnFenceColumn(column.replace(/^["`[]|["`\]]$/g, ''));
-    patches.define(globalThis, FENCE_COLUMN_KEY, { value: learnColumn });
-    const onEngineScript = () => {
-      const { locks, originActor } = this.#runtime;
-      locks.usesOwnEngine ||= locks.protocol !== undefined && locks.protocol.step.actor === originActor;
-    };
-    patches.define(globalThis, ENGINE_SCRIPT_KEY, { value: onEngineScript });
+    const runtime = this.#runtime;
+    const { locks } = runtime;
+    publishObserver(patches, {
+      observeLockCall: (realWorld) => {
+        if (locks.areAtomic && !patchedWorlds.has(realWorld)) {
+          patchedWorlds.add(realWorld);
+          patchRealWorld(runtime, world, patches, realWorld);
+        }
+        this.hasSeenCalls = true;
+        return this.#observeCall();
+      },
+      runOutsideSchedule: (work) => runtime.runOutsideSchedule(work),
+      hasRemovedLock: (value) => locks.losses.some(({ lock }) => lock.value === value),
+      onFenceColumn: (column) => runtime.learnFenceColumn(column.replace(/^["`[]|["`\]]$/g, '')),
+      onEngineScript: () => {
+        locks.usesOwnEngine ||=
+          locks.protocol !== undefined && locks.protocol.step.actor === runtime.originActor;
+      },
+    });
   }
 
   beginSchedule(): void {
@@ -110,7 +121,7 @@ export class LockSteps {
   }
 
   /** A lock's key is a string, or the sorted set of its readers. */
-  #stores({ db, key }: KeyLocation, { value }: ExploredLock): boolean {
+  #stores({ db, key }: KeyLocation, { value }: ObservedLock): boolean {
     const stored = this.#server.runInternalCommand(db, 'GET', key);
     if (typeof stored === 'string') return `${stored}|`.startsWith(`${fromText(value)}|`);
     return (
@@ -119,10 +130,10 @@ export class LockSteps {
     );
   }
 
-  #observeCall(): ExploredCall {
+  #observeCall(): ObservedCall {
     const runtime = this.#runtime;
     const { actor } = runtime.context;
-    let deferred: ExploredRequest | undefined;
+    let deferred: ObservedRequest | undefined;
     return {
       defer: (client, request, resolve) => {
         if (!runtime.locks.areAtomic || deferred !== undefined) return false;
@@ -136,7 +147,7 @@ export class LockSteps {
     };
   }
 
-  #recordGrant(actor: Actor, lock: ExploredLock, request: ExploredRequest | undefined): void {
+  #recordGrant(actor: Actor, lock: ObservedLock, request: ObservedRequest | undefined): void {
     const { locks, startMs } = this.#runtime;
     const locations = locks.areAtomic
       ? this.#server.keysWithTtl.filter((each) => this.#stores(each, lock))
@@ -153,9 +164,9 @@ export class LockSteps {
     this.#runtime.needsRestart ||= this.#hasAmbiguousNames;
   }
 
-  #schedule<Request extends ExploredRequest, Lock>(
+  #schedule<Request extends ObservedRequest, Lock>(
     actor: Actor,
-    client: ExploredClient<Request, Lock>,
+    client: ObservedClient<Request, Lock>,
     request: Request,
   ): Promise<Lock> {
     const runtime = this.#runtime;

@@ -198,6 +198,10 @@ export class Sandbox {
   createHangError(name: string, actor: Actor): Error {
     const waited = `${name} has waited ${HANG_TIMEOUT_MS / 1000} s`;
     const [call] = actor.openCalls;
+    if (call?.isHidden)
+      return new Error(
+        `${waited} for a statement of its fence. Check that the fence's query function uses the tx that it is given`,
+      );
     if (call !== undefined)
       return new Error(`${waited} for ${call.operations[0]?.describe()}, which never finished`);
     const sockets = this.io.uncontrolledIo.join(', ');

@@ -1,9 +1,11 @@
 /** Runs the one schedule that a replay code describes. */
+
 import { toText } from '../../../base/bytes.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import type { Execution, ExecutionModel } from '../schedule/execution.ts';
 import { type Move, pickDefaultMove } from '../schedule/move.ts';
 import type { ReplayCode, ReplayMove } from '../schedule/replay-code.ts';
+import type { StepMove } from '../schedule/step-choices.ts';
 import { lastCallerOf, type Run, type Runner, type Strategy } from './runner.ts';
 
 const UNRESTRICTED_MODEL: ExecutionModel = { memoryModel: 'shared', mayReorderSharedConnection: true };
@@ -47,6 +49,8 @@ class ReplayStrategy implements Strategy {
   readonly #runner: Runner;
   readonly #replayMoves: readonly ReplayMove[];
   #nextMoveIndex = 0;
+  /** A step that is stuck behind a blocked check of a fence. In tidelock 0.12, which ran no such check, the step itself blocked. */
+  #postponedStep: StepMove | undefined;
 
   constructor(runner: Runner, replayMoves: readonly ReplayMove[]) {
     this.#runner = runner;
@@ -54,6 +58,11 @@ class ReplayStrategy implements Strategy {
   }
 
   choose(moves: readonly Move[], execution: Execution): Move | undefined {
+    const postponed = this.#postponedStep;
+    if (postponed && execution.actors[postponed.caller]!.readyOperations[postponed.operationIndex]) {
+      this.#postponedStep = undefined;
+      return postponed;
+    }
     const replayMove = this.#replayMoves[this.#nextMoveIndex];
     if (replayMove === undefined || this.mismatchReason !== undefined)
       return pickDefaultMove(moves, lastCallerOf(execution.moves));
@@ -62,7 +71,10 @@ class ReplayStrategy implements Strategy {
     this.#nextMoveIndex++;
     const move = this.#toMove(replayMove, execution);
     if (typeof move !== 'string') return move;
-    this.mismatchReason = move;
+    const isChecking = ({ caller }: StepMove) =>
+      [...(execution.actors[caller]?.openCalls ?? [])].some(({ isHidden }) => isHidden);
+    if (replayMove.kind === 'step' && !postponed && isChecking(replayMove)) this.#postponedStep = replayMove;
+    else this.mismatchReason = move;
     return this.choose(moves, execution);
   }
 

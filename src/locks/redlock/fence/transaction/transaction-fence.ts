@@ -8,13 +8,13 @@
  * Most simplifications are unsafe: try one in test/locks/redlock/fence/transaction/model.ts first.
  */
 import { createHash } from 'node:crypto';
-import { isLostInExploration } from '../../../../base/debug/exploration.ts';
+import { runOutsideSchedule } from '../../../../base/debug/observer.ts';
 import { checkFunction } from '../../../../base/input/option-value.ts';
 import { warnOnce } from '../../../../base/input/warning.ts';
 import { isCloudflareWorker } from '../../../../base/platform/runtime.ts';
 import { findLockView, type LockView } from '../../hold/lock-view.ts';
-import { isExploring } from '../../scheduling/async-context.ts';
 import { Scopes } from '../../scheduling/scopes.ts';
+import { isKnownLost } from '../diagnosis.ts';
 import { assertFenced, StaleToken } from '../fence.ts';
 import { createOuterTransactionError, MarkTable } from './mark-table.ts';
 import { andThen, isThenable, type MaybeAsync } from './maybe-async.ts';
@@ -97,8 +97,7 @@ export class TransactionFence<Tx, TxOptions = never> {
     const holder = toHolder(lock);
     this.#assertNotNested(holder);
     await this.#table.assertNoTransaction();
-    // The race explorer needs every run to send the same statements.
-    if (!isExploring()) this.#setup ??= await this.#verifySetup();
+    this.#setup ??= await runOutsideSchedule(() => this.#verifySetup());
 
     const marks: Mark[] = [];
     for (const resource of holder.resources) marks.push(await this.#writeMark(holder, resource));
@@ -127,7 +126,7 @@ export class TransactionFence<Tx, TxOptions = never> {
     if (found?.startsWith(holderId)) return { resource, name, entry: found };
 
     // If the lock is still held now, the mark that was there before can't be a later holder's.
-    if (isLostInExploration(value) || !(await holder.confirm())) throw createStaleToken(holder, resource);
+    if (isKnownLost(holder) || !(await holder.confirm())) throw createStaleToken(holder, resource);
     const entry = await this.#table.write({ name, token, holderId, replaces: found });
     if (!entry?.startsWith(holderId)) throw createStaleToken(holder, resource);
     if (found !== undefined) warnOfForeignToken(this.#table.name, resource);
@@ -177,7 +176,7 @@ export class TransactionFence<Tx, TxOptions = never> {
 
   /** A replaced entry never returns. So if `query` still sees it, an outer transaction hid it, and starting over can't help. */
   async #explainRejection(holder: Holder, { resource, name, entry }: Mark): Promise<Error> {
-    if (isLostInExploration(holder.value)) return createStaleToken(holder, resource);
+    if (isKnownLost(holder)) return createStaleToken(holder, resource);
     const stored = await this.#table.read(name);
     if (stored === entry) return createOuterTransactionError();
     const detail = stored === undefined ? `its row in ${this.#table.name} has been deleted` : undefined;

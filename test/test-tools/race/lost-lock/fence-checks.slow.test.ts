@@ -1,0 +1,77 @@
+/** A fence's own checks run under `explore` as they do in production, but aren't steps of the schedule. */
+import { PGlite } from '@electric-sql/pglite';
+import { afterAll, expect, it } from 'vitest';
+import { explore } from '../../../../src/race.ts';
+import {
+  type Lock,
+  Redlock,
+  redisFence,
+  SqlFence,
+  type TransactionFenceOptions,
+  transactionFence,
+} from '../../../../src/redlock.ts';
+import { connect } from './clients.ts';
+
+type Tx = Pick<PGlite, 'query'>;
+
+const db = await PGlite.create();
+afterAll(() => db.close());
+await db.exec(`
+  CREATE TABLE tidelock_fences (name VARCHAR(64) PRIMARY KEY, token BIGINT NOT NULL, entry VARCHAR(80) NOT NULL, entered BIGINT NOT NULL);
+  CREATE TABLE wallet (id INT, balance INT, fence BIGINT); INSERT INTO wallet VALUES (1, 0)`);
+
+const createFence = (options?: Partial<TransactionFenceOptions<Tx>>) =>
+  transactionFence<Tx>({
+    dialect: 'postgres',
+    query: (sql, tx = db) => tx.query(sql),
+    transaction: (work) => db.transaction(work),
+    ...options,
+  });
+
+function prepare(work: (lock: Lock) => Promise<unknown>) {
+  const locks = new Redlock([connect()]);
+  const call = () => locks.using('wallet', work);
+  return {
+    setup: () => db.exec('UPDATE wallet SET balance = 0'),
+    clients: [call, call],
+    faults: ['lost lock'],
+  } as const;
+}
+
+it.each<readonly [string, Partial<TransactionFenceOptions<Tx>>, string]>([
+  ["doesn't rethrow", { transaction: (work) => db.transaction(work).catch(() => {}) }, 'rethrow its error'],
+  ['starts no transaction', { transaction: (work) => work(db) }, 'has survived a rollback'],
+  ['has no table', { table: 'missing' }, 'add it in a migration: CREATE TABLE missing'],
+])('fails with the usual error for a fence that %s', async (_, options, message) => {
+  const fence = createFence(options);
+  await expect(explore(prepare((lock) => fence.enter(lock)))).rejects.toThrow(message);
+});
+
+it('tells a missing row from a stale token', async () => {
+  const fence = new SqlFence(async (sql, values) => (await db.query(sql, [...values])).affectedRows ?? 0, {
+    placeholder: 'dollar',
+  });
+  const search = explore(prepare((lock) => fence.enter(lock, { table: 'wallet', key: { id: 2 } })));
+  await expect(search).rejects.toMatchObject({ cause: { reason: 'missing-row' } });
+});
+
+it('tells a foreign token from a stale one', async () => {
+  const fence = redisFence(connect());
+  const setup = () => fence.enter({ resources: ['wallet'], token: Number.MAX_SAFE_INTEGER });
+  const search = explore({ ...prepare((lock) => fence.enter(lock)), setup });
+  await expect(search).rejects.toMatchObject({ cause: { reason: 'foreign-token' } });
+});
+
+it.each([
+  ['one fence', createFence()],
+  ['a fence for each call', undefined],
+])('replays a code from tidelock 0.12 with %s', async (_, fence) => {
+  const options = prepare(async (lock) => {
+    const { rows } = await db.query<{ balance: number }>('SELECT balance FROM wallet');
+    const entry = await (fence ?? createFence()).enter(lock);
+    await entry.transaction((tx) => tx.query('UPDATE wallet SET balance = $1', [rows[0]!.balance + 1]));
+  });
+  // In the second code, caller b enters while the only connection is in a transaction.
+  for (const schedule of ['aa/bbaaaaaaabbbbbb', 'aa/bbaaabaaaabbbbb'])
+    await expect(explore({ ...options, schedule })).rejects.toThrow(/^Race condition: balance in a row of/);
+});
