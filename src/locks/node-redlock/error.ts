@@ -2,9 +2,13 @@
 
 import type { Cluster, Redis } from 'ioredis';
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
-import type { Quorum } from '../redlock/core/quorum.ts';
 import type { Verdict } from '../redlock/error.ts';
-import { describeMove, graceLeftMs, SKIP_GRACE_ADVICE } from '../redlock/failure/advice.ts';
+import {
+  describeHowToAvoidGrace,
+  describeMove,
+  type GraceSetup,
+  graceLeftMs,
+} from '../redlock/failure/advice.ts';
 import { describeVote } from '../redlock/failure/describe-vote.ts';
 import type { ReleaseVerdict } from '../redlock/failure/release-vote.ts';
 import { hideClients } from './inspect.ts';
@@ -117,13 +121,13 @@ export function createNoQuorumError(
 export const NO_QUORUM_MESSAGE = 'The operation was unable to achieve a quorum during its retry window.';
 
 /** Returns the reason for `createNoQuorumError` if a grace period has caused the failure, and otherwise an empty string. */
-export function describeGrace(verdicts: readonly Verdict[], quorum: Quorum): string {
-  const leftMs = graceLeftMs(verdicts, quorum);
+export function describeGrace(verdicts: readonly Verdict[], setup: GraceSetup): string {
+  const leftMs = graceLeftMs(verdicts, setup.quorum);
   if (leftMs === 0) return '';
   const move = describeMove(verdicts, leftMs);
   if (move !== undefined) return ` ${move}.`;
   const seconds = Math.ceil(leftMs / 1_000);
-  return ` Redis has restarted or failed over, and grants no locks during a grace period, for ${seconds} s more. ${SKIP_GRACE_ADVICE}.`;
+  return ` Redis has restarted or failed over, and grants no locks during a grace period, for ${seconds} s more. ${describeHowToAvoidGrace(setup)}.`;
 }
 
 export function createAlreadyExpiredError(cause?: unknown): ExecutionError {

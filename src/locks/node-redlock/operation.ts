@@ -190,7 +190,7 @@ export class Operation implements RetryPolicy {
     this.#padFailedAttemptsTo(maxRetriesOf(this.#settings) + 1);
     if (error.isContention && this.#quorum.clients.length > 1)
       await this.#quorum.awaitPendingReleases(this.#sortedResources, duration);
-    const reason = describeGrace(error.verdicts, this.#quorum.locks.quorum);
+    const reason = describeGrace(error.verdicts, this.#quorum.locks.context);
     return createNoQuorumError(this.#failedAttempts, error, reason);
   }
 

@@ -396,3 +396,18 @@ it("fencing tokens, which are based on the clock, lose no digits in Lua's tostri
   expect(engine.eval(script, [], [token])).toEqual([String(token), String(token)]);
   expect(token).toBe(tokenFromClock(Date.UTC(2054, 0)) + 1);
 });
+
+it.each([
+  [1, 'use a majority of three independent servers'],
+  [3, 'before you restart the next'],
+])(
+  "with %i servers, the error says how to avoid the pause, and that quarantineNewServers overrides restart: 'nothing'",
+  async (servers, advice) => {
+    const { pod, trueClock } = serviceFixture(servers);
+    const locks = pod({ restart: 'nothing', quarantineNewServers: true });
+    const { value } = await advanceUntilSettled(trueClock, locks.tryAcquire('job'));
+    expect(String(value)).toMatch(
+      new RegExp(`${advice}.*transactionFence.*only without quarantineNewServers$`),
+    );
+  },
+);

@@ -6,6 +6,7 @@
 import { isConnectionReset, isReadOnlyError, isSlotMigrationError } from '../../../client/classify-error.ts';
 import type { CalledInstance } from '../core/call.ts';
 import type { Quorum } from '../core/quorum.ts';
+import type { RestartPolicy } from '../core/restart-check.ts';
 import type { Verdict } from './verdict.ts';
 
 /**
@@ -15,8 +16,6 @@ import type { Verdict } from './verdict.ts';
 const LONG_GRACE_MS = 30_000;
 const LONG_GRACE_ADVICE =
   'The grace period is this long because a client has set maxTtlMs, or runs tidelock 0.1';
-export const SKIP_GRACE_ADVICE =
-  "If two holders would only waste work, restart: 'nothing' turns the grace period off";
 const READ_ONLY_ADVICE =
   'The client is connected to a replica, perhaps a master that was demoted. Connect it to the current master';
 /** Redis disconnects an unauthenticated client that sends a long command, such as a script, instead of answering NOAUTH. */
@@ -62,13 +61,32 @@ export function describeMove(verdicts: readonly Verdict[], leftMs: number): stri
   );
 }
 
+/** The settings that decide how a client can avoid a grace period. */
+export interface GraceSetup {
+  readonly quorum: Quorum;
+  readonly restartPolicy: Pick<RestartPolicy, 'quarantinesNewServers'>;
+}
+
+/** Names the two ways to keep locking through a restart: a majority that is still up, or no grace period. */
+export function describeHowToAvoidGrace({ quorum, restartPolicy }: GraceSetup): string {
+  const keepMajority =
+    quorum.mayBeSilent === 0
+      ? 'use a majority of three independent servers'
+      : "let each server's grace period end before you restart the next";
+  const condition = restartPolicy.quarantinesNewServers ? ', but only without quarantineNewServers' : '';
+  return (
+    `To avoid this pause, ${keepMajority}. Or, if transactionFence guards all your writes or two holders would only ` +
+    `waste work, restart: 'nothing' turns the grace period off${condition}`
+  );
+}
+
 /** Returns the sentences to append to the error's message. */
 export function buildAdvice(
   verdicts: readonly Verdict[],
-  quorum: Quorum,
+  setup: GraceSetup,
   instances: readonly CalledInstance[],
 ): readonly string[] {
-  const leftMs = graceLeftMs(verdicts, quorum);
+  const leftMs = graceLeftMs(verdicts, setup.quorum);
   const errors = verdicts.flatMap((verdict) => (verdict.kind === 'down' ? [verdict.cause] : []));
   if (errors.some(isReadOnlyError)) return [READ_ONLY_ADVICE];
   if (errors.some(isSlotMigrationError)) return [MIGRATING_ADVICE];
@@ -79,7 +97,7 @@ export function buildAdvice(
   const move = describeMove(verdicts, leftMs);
   if (move !== undefined) return [move];
   const advice = `Redis may have lost locks that are still held, so it grants new ones again in ${Math.ceil(leftMs / 1_000)} s`;
-  return [advice, ...(leftMs > LONG_GRACE_MS ? [LONG_GRACE_ADVICE] : []), SKIP_GRACE_ADVICE];
+  return [advice, ...(leftMs > LONG_GRACE_MS ? [LONG_GRACE_ADVICE] : []), describeHowToAvoidGrace(setup)];
 }
 
 function wasReset(verdict: Verdict): boolean {

@@ -228,7 +228,7 @@ export class Caller implements TurnHolder, WaitLimits {
       : {
           advice: buildAdvice(
             evidence.verdicts,
-            context.quorum,
+            context,
             context.batchers.map(({ instance }) => instance),
           ),
           missing: this.services.recovery.listMissingInstances(this.keys[0]!.lock),
