@@ -67,8 +67,9 @@ describe('ignore and globals comments', () => {
 it("reports no diagnostics for this package's own scripts", () => {
   const directory = join(ROOT, 'lua');
   // The package's tests check the scripts of lua/locks, after the build has expanded their includes.
+  // wrapper.lua contains the code of fence/part.
   const complete = filesBelow(directory, /\.lua$/).filter(
-    (file) => !file.startsWith(join(directory, 'locks')),
+    (file) => !['locks', 'fence/part'].some((fragments) => file.startsWith(join(directory, fragments))),
   );
   const wrong = complete.filter((file) => lintScript(readFileSync(file), { target: 'redis7.0' }).length > 0);
   expect(wrong).toEqual([]);

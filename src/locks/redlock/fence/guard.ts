@@ -1,14 +1,15 @@
 /** Puts the fence's check around a user's script. base/fence/fenced-script.ts describes the format. */
-import wrapper from '../../../../lua/fence/wrapper.lua';
+import checkToken from '../../../../lua/fence/part/check-token.lua';
+import tagReply from '../../../../lua/fence/part/tag-reply.lua';
 import { insertGuard } from '../../../base/fence/fenced-script.ts';
 
 /** Returns the script that Redis receives for `source`. */
 export function withGuard(source: string): string {
-  const [head = '', tail] = wrapper.split('-- Your script goes here.').map(toOneLine);
   // A script may use `...`. But a function with that parameter also has a variable `arg`, so it is only added if needed.
-  const start = source.includes('...') ? head.replace('function()', 'function(...)') : head;
+  const parameters = source.includes('...') ? '...' : '';
   // The empty block lets the script begin with a semicolon.
-  return insertGuard(source, `${start} do end`, tail);
+  const head = `${toOneLine(checkToken)} local reply = (function(${parameters}) do end`;
+  return insertGuard(source, head, `end)() ${toOneLine(tagReply)}`);
 }
 
 /** Joins the lines of a script in which every comment has a line of its own. */
