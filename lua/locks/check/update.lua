@@ -71,11 +71,9 @@ local function write_grace(server, record, client, grace)
     local is_known = server.second_offset or grace.why == 'emptied' or grace.why == 'replaced'
     set(record, 'why', is_known and grace.why or 'unsure')
   end
-  -- A new record needs a floor too, because an outdated counter may have survived the loss of the previous one.
-  if (grace.why and (grace.is_lengthened or server.change)) or (record.is_missing and client.is_alone) then
+  -- The first `high` needs a floor too, because an outdated counter may have survived the loss of the previous record.
+  if (grace.why and (grace.is_lengthened or server.change)) or (not record.high_token and client.is_alone) then
     advance_tokens(server, record)
-  elseif not record.high_token and client.is_alone then
-    set(record, 'high', token_at(server.now))
   end
   if server.change then
     set(record, 'created', '')

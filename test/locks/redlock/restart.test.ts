@@ -192,6 +192,19 @@ it.each([1, 3])(
   },
 );
 
+it("fencing tokens also increase if a quorum's client is the first to find that record missing", async () => {
+  const { trueClock, node, pod } = serviceFixture(3);
+  const takeToken = () =>
+    new Redlock([node.instance], { world: trueClock }).using('job', ({ token }) => token);
+  const outdated = await takeToken();
+  const latest = await takeToken();
+  await advanceTime(trueClock, 10);
+  node.engine.call('FLUSHALL');
+  node.engine.call('SET', 'lock:token:{job}', outdated);
+  await advanceUntilSettled(trueClock, pod().inspect('other'));
+  expect(await takeToken()).toBeGreaterThan(latest);
+});
+
 describe("with restart: 'nothing', fencing tokens increase during a grace period", () => {
   const CHEAP = { restart: 'nothing' } as const;
 

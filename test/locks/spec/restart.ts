@@ -277,8 +277,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
     record.why =
       now.seen?.wasPromoted !== undefined || ['emptied', 'replaced'].includes(why) ? why : 'unsure';
   if (why !== undefined && (isLengthened || change !== 'none')) advanceTokens(server);
-  else if (client.isAlone && isMissing) advanceTokens(server);
-  else if (client.isAlone) record.high ??= tokenAt(nowMs);
+  else if (client.isAlone && !hadJoined) advanceTokens(server);
   if (client.restart === 'disk' && hadJoined) protectTokens(server, now, false);
   if (change !== 'none') record.created = record.ended = undefined;
   else if (record.since === undefined && why === undefined) record.created = `${sinceMs} ${now.id}`;
