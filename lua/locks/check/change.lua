@@ -15,11 +15,11 @@ local function has_seen_other(server, record, client)
   return client.last_id ~= '' and client.last_id ~= server.id and client.last_since_ms ~= record.since_ms
 end
 
--- Whether the client last saw this record in another state, before the server's last promotion. The promotion distinguishes
--- a failback that has lost the record from a FLUSHALL, which needs no grace period.
+-- Whether the client last saw this record in another state, before the server's last promotion. A failback can only
+-- lose the record in a resync. Without one, it was a FLUSHALL, which needs no grace period.
 local function has_seen_earlier_term(server, record, client)
   local is_new_term = server.second_id ~= '' and client.last_term ~= '' and client.last_term ~= server.node_term
-  return is_new_term and client.last_since_ms ~= record.since_ms
+  return is_new_term and client.last_since_ms ~= record.since_ms and may_have_resynced(server)
 end
 
 -- Whether the data has been loaded or copied. An ID that the client has looked up may be a proxy's, so it yields to a
@@ -39,7 +39,8 @@ local function has_intact_aof(server, record)
   return server.is_synced and redis.pcall('GET', KEYS[2]) == record.previous_id and not server.was_promoted
 end
 
--- Whether this process has kept its data, but another has been the master in between.
+-- Whether this process has kept its data, but another has been the master in between. That needs no resync: the other
+-- master may have granted locks, and failed before this one reached it.
 local function has_failed_back(server, record, client)
   local is_same_process = string.sub(record.term, 1, #server.id + 1) == server.id .. '/'
   local knows_later_record = (record.since_ms or 0) > 0 and (client.last_since_ms or 0) > record.since_ms

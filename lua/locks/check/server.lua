@@ -19,6 +19,12 @@ local function was_promoted(server)
     or (offset ~= '-1' and offset ~= fact(server, 'replication', 'repl_backlog_first_byte_offset'))
 end
 
+-- Whether a master may have replaced this process's data. CONFIG RESETSTAT clears the count of bytes, but a resync also
+-- leaves a backlog. A server that doesn't report both may have resynced.
+local function may_have_resynced(server)
+  return fact(server, 'stats', 'total_net_repl_input_bytes') ~= '0' or fact(server, 'replication', 'repl_backlog_active') ~= '0'
+end
+
 local function read_server(client)
   local server = { now = now_ms(), own_id = server_id(), client_info = client.info }
   server.id = server.own_id or fact(server, 'server', 'run_id') or ''

@@ -1,4 +1,4 @@
-/** Broken variants of the locks: mechanical mutants of the Lua scripts, and five safeguards that an audit removed by hand. */
+/** Broken variants of the locks: mechanical mutants of the Lua scripts, and safeguards that are removed by hand. */
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import {
   createScript,
@@ -120,6 +120,14 @@ export const AUDITED_MUTANTS: readonly AuditedMutant[] = [
     name: 'no overlap after a promotion',
     subject: { safeguards: { overlapMs: 0 } },
     scenario: scenarioOf('replica, two masters', 'small'),
+    breaks: 'one holder',
+  },
+  {
+    name: 'no failback without a resync',
+    subject: {
+      scripts: editScripts(["and 'failback' or nil", "and may_have_resynced(server) and 'failback' or nil"]),
+    },
+    scenario: scenarioOf('replica, a request that is resent after a failback', 'small'),
     breaks: 'one holder',
   },
   {

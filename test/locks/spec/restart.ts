@@ -152,8 +152,11 @@ function reasonsFor(server: Server, now: Observation, knowledge: Knowledge, chan
   const isReplaced = change === 'replaced';
   const wasPromotedSince =
     last?.nodeTerm !== undefined && now.secondId !== '' && last.nodeTerm !== `${now.node}:${now.term}`;
+  const mayHaveResynced = now.seen?.wasPromoted === undefined || now.seen.hasReplicated;
   const hasSeenOther =
-    last !== undefined && (last.id !== now.id || wasPromotedSince) && last.since !== record.since;
+    last !== undefined &&
+    (last.id !== now.id || (wasPromotedSince && mayHaveResynced)) &&
+    last.since !== record.since;
   const hasMoved = now.node !== '' && now.node !== record.node;
   const [suspectedMs, suspicion = ''] = suspicionOf(server, now, knowledge) ?? [];
   const isNew = !record.why && (record.since ?? nowMs) < now.startedAtMs + MAX_START_MS;

@@ -85,6 +85,8 @@ export interface Host {
   secondId: string;
   /** Whether it has been a replica, if it says so. */
   wasPromoted: boolean | undefined;
+  /** Whether it has received replication data, or has a backlog. */
+  hasReplicated: boolean;
   /** An upper bound on the time that it took to load its data, if it says how much that was. */
   loadMs: number | undefined;
   hasAof: boolean;

@@ -60,6 +60,8 @@ export function infoOf(deployment: Deployment, process: ServerProcess, nowMs: nu
     total_net_repl_input_bytes: wasReplica ? 900 : 0,
     master_replid2: term === 0 ? '0'.repeat(40) : `b${term}`,
     second_repl_offset: term === 0 ? -1 : 901,
+    // A master with replicas has a backlog too. Leaving it out gives check.lua the least reason for a grace period.
+    repl_backlog_active: wasReplica ? 1 : 0,
     repl_backlog_first_byte_offset: term === 0 ? 0 : 1,
   };
   return `# Server\r\n${Object.entries(fields)

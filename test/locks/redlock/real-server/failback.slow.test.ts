@@ -2,8 +2,10 @@
 import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { toInstances } from '../../../../src/client/lock/to-instance.ts';
+import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { QuorumLocks } from '../../../../src/locks/redlock/quorum-locks.ts';
 import { LockUnavailable, Redlock } from '../../../../src/redlock.ts';
+import { freePort } from '../../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import { type RedisProcess, startServers } from '../../../support/redis/redis-process.ts';
 import { until } from '../../../support/until.ts';
@@ -62,6 +64,38 @@ describe.skipIf(!oracleAvailable)('a master that was replaced and comes back (ne
     await lock.release();
   });
 
+  it('protects that lock even if CONFIG RESETSTAT has hidden the resync', async () => {
+    const { master, other, connect } = await startPair();
+    const rival = new Redlock([connect()]);
+    await rival.using('warm-up', () => {});
+    await replicate(master, other);
+    await master.call('REPLICAOF', 'NO', 'ONE');
+    await master.call('CONFIG', 'RESETSTAT');
+    await expect(rival.tryAcquire('job')).rejects.toThrow('grace period');
+  });
+
+  it.each([
+    ['redis-server', async () => (await startPair()).connect()],
+    ['an engine', connectToEngine],
+  ])('has no grace period after REPLICAOF to a dead port and FLUSHALL, on %s', async (_, connect) => {
+    const client = await connect();
+    const locks = new Redlock([client]);
+    await locks.using('job', () => {});
+    await client.replicaof('127.0.0.1', await freePort());
+    await expect(client.set('key', 1)).rejects.toThrow('READONLY');
+    await client.replicaof('NO', 'ONE');
+    await client.flushall();
+    expect(await locks.using('job', { waitMs: 0 }, () => 'granted')).toBe('granted');
+  });
+
+  it('has a grace period after REPLICAOF to a dead port alone, where a master may have granted locks', async () => {
+    const { master, connect } = await startPair();
+    await new Redlock([connect()]).using('job', () => {});
+    await master.call('REPLICAOF', '127.0.0.1', String(await freePort()));
+    await master.call('REPLICAOF', 'NO', 'ONE');
+    await expect(new Redlock([connect()]).tryAcquire('job')).rejects.toThrow('grace period');
+  });
+
   it('has no grace period after a later FLUSHALL', async () => {
     const { master, other, connect } = await startPair();
     await replicate(master, other);
@@ -87,6 +121,14 @@ async function startPair() {
     return client;
   };
   return { master, other, connect };
+}
+
+async function connectToEngine(): Promise<Redis> {
+  const server = await new Engine().listen();
+  onTestFinished(() => server.close());
+  const client = new Redis(server.url);
+  onTestFinished(() => client.disconnect());
+  return client;
 }
 
 async function replicate(replica: RedisProcess, master: RedisProcess): Promise<void> {

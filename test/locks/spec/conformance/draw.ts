@@ -124,6 +124,7 @@ export class Draw {
       uptimeS: this.pick([0, 1, 2, 4, 7, 12, 30, 40, 895, 901, 905, 920, 86_400]),
       secondId: this.pick(['', '', 'r1', 'r2']),
       wasPromoted: this.pick([false, false, false, false, true, true, undefined]),
+      hasReplicated: this.chance(0.6),
       loadMs: this.pick([5_000, 6_000, 25_000, 2_000_000, undefined]),
       hasAof: this.chance(0.3),
       evictionPolicy: this.pick([undefined, undefined, 'volatile-lru']),

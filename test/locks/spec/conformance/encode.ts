@@ -109,12 +109,12 @@ function sortedSet(key: string, item: Expiring | undefined, members: [string, nu
 
 /** Returns a reply to INFO. There are several ways in which it can show a promotion, and `variant` chooses one. */
 export function encodeInfo(host: Host, variant: number): string {
-  const { id, offers, uptimeS, secondId, wasPromoted, loadMs, hasAof, evictionPolicy } = host;
+  const { id, offers, uptimeS, secondId, wasPromoted, hasReplicated, loadMs, hasAof, evictionPolicy } = host;
   const offsets = wasPromoted
     ? [
         [900, -1, 0],
         [0, 901, 1],
-      ][variant % 2]
+      ][hasReplicated ? variant % 2 : 1]
     : [
         [0, -1, 0],
         [0, 901, 901],
@@ -134,6 +134,7 @@ export function encodeInfo(host: Host, variant: number): string {
     total_net_repl_input_bytes: inputBytes,
     master_replid2: secondId || '0'.repeat(40),
     second_repl_offset: secondOffset,
+    repl_backlog_active: Number(hasReplicated && inputBytes === 0),
     repl_backlog_first_byte_offset: backlogOffset,
   };
   const lines = Object.entries(fields).flatMap(([name, value]) =>
