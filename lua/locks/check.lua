@@ -47,12 +47,14 @@ local other_setup = compare_setups(server, record, client)
 write_process(server, record, client)
 set_expiry(server, record, client, grace)
 
+-- A second loss during a grace period counts as another beginning, because it may have undone the check of all slots.
+local has_begun = grace.until_ms > server.now and (server.change or record.until_ms <= server.now)
 return tagged(table.concat({
   'checked',
   signs_of(server),
   server.id == '' and '-' or server.id,
   whole(grace.since_ms),
-  grace.is_lengthened and record.until_ms <= server.now and 1 or 0,
+  has_begun and 1 or 0,
   whole(math.max(0, grace.until_ms - server.now)),
   server.node_term,
   client.is_first and eviction_policy_of(server) or '-',

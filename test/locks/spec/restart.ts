@@ -313,7 +313,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
     else if (isMissing || (key.expiresAtMs ?? 0) > nowMs) key.expiresAtMs = neededUntilMs + graceMs;
   const policy = knowledge.isFirstCheck ? now.seen?.evictionPolicy : undefined;
   const leftMs = Math.max(0, (record.until ?? 0) - nowMs);
-  const hasBegun = Number(isLengthened && !wasWaiting);
+  const hasBegun = Number(leftMs > 0 && (change !== 'none' || !wasWaiting));
   const epoch = host.cluster?.epoch ?? '-';
   return [
     'checked',

@@ -77,7 +77,7 @@ function drawDeployment(random: SeededRandom): Deployment {
   const [servers, clients] = [pick(random, [1, 3, 3]), random.nextInt(2, 4)];
   const isDropIn = random.chance(0.2);
   const isCluster = servers === 1 && !isDropIn && random.chance(0.35);
-  const identity = rarely(pick(random, ['outside', 'witness', 'info']), isCluster ? 0 : 0.25) ?? 'all';
+  const identity = rarely(pick(random, ['outside', 'witness', 'info']), isCluster ? 0.5 : 0.25) ?? 'all';
   const library = (): Library => rarely('redlock 5', 0.1) ?? 'drop-in';
   const drawOptions = (): RedlockOptions => ({
     ...rarely({ restart: pick(random, ['nothing', 'disk', identity === 'all' ? 'run-id' : 'record']) }),

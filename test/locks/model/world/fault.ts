@@ -200,11 +200,18 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
     setting.identity === 'none' ||
     Boolean(fieldOf(record, 'id') || fieldOf(record, 'run')) ||
     next.data.entries.some(({ key }) => key === `${record.key}:memory`);
-  const hasRecord = (key: string) => after.some((entry) => entry.key === key && isTraceable(entry));
+  // A record that only a check of all slots has written expires, so it can't stand in for a later one.
+  const hasRecord = ({ key, expiresAtMs }: Entry) =>
+    after.some(
+      (entry) =>
+        entry.key === key &&
+        isTraceable(entry) &&
+        (entry.expiresAtMs < 0 || entry.expiresAtMs === expiresAtMs),
+    );
   // A lock that the old master grants can be the first of its slot.
   const mayLackRecord = (afterMs > 0 && setting.isCluster) || after.length === 0;
   const isRecord = ({ key, type }: Entry) => key.includes('lock:record') && type === 'hash';
-  const hasLostRecord = mayLackRecord || before.some((entry) => isRecord(entry) && !hasRecord(entry.key));
+  const hasLostRecord = mayLackRecord || before.some((entry) => isRecord(entry) && !hasRecord(entry));
   // In a quorum, any other server that has joined it reveals the loss.
   const hasJoined = (other: Server) =>
     other !== server && other.master.data.entries.some((entry) => !isOutside(run, entry));

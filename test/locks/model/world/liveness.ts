@@ -18,6 +18,7 @@ export type Goal =
   | 'cleanup'
   | 'lock'
   | 'recovery'
+  | 'one pause'
   | 'rival'
   | 'extension'
   | 'renewal'
@@ -61,6 +62,19 @@ export const PROBES: Readonly<Record<Goal, (run: Run) => void>> = {
     run.settle();
     const operation = { kind: 'acquire', name: NAMES[0], ttlMs: GRACE_MS, waitMs: SLACK_MS } as const;
     expect(run, client, operation, 'granted', 'locks pause only once');
+  },
+  // One event causes one pause. New processes go first, because the others could mistake their records for a loss.
+  'one pause': (run) => {
+    if (heal(run) === undefined) return;
+    // The records that a check of all slots has left behind expire meanwhile.
+    run.pass(Math.max(freeAtMs(run), graceOverAtMs(run)) + GRACE_MS);
+    for (const client of endFaults(run).toReversed())
+      for (const name of NAMES) {
+        const operation = { kind: 'acquire', name, ttlMs: GRACE_MS, waitMs: SLACK_MS } as const;
+        expect(run, client, operation, 'granted', 'locks pause only once');
+        run.input(client, { kind: 'call', operation: { kind: 'release' } });
+        run.settle();
+      }
   },
   // A safety check, which saves a scenario the calls and the waits that it would need to find a second holder.
   rival: (run) => {
@@ -413,7 +427,9 @@ function graceOverAtMs(run: Run): number {
   // A cheap client doesn't call INFO itself, so it can't rule out a failover. A drop-in's sibling may be such a client.
   const mayBeCheap =
     setting.libraries.length > 0 || setting.rules.some(({ restart }) => restart === 'nothing');
-  const lacksInfo = setting.identity === 'witness' || (setting.identity === 'outside' && mayBeCheap);
+  // Neither does a check of all slots.
+  const lacksInfo =
+    setting.identity === 'witness' || (setting.identity === 'outside' && (mayBeCheap || setting.isCluster));
   const hasFailedOver = lacksInfo || state.servers.some(({ master }) => master.epoch > 0 || master.wasUsed);
   return state.nowMs + 1.02 * longestGraceMs(run) + SLACK_MS + (hasFailedOver ? 2 * OLD_MASTER_MS : 0);
 }
