@@ -29,9 +29,10 @@ export {
   type SqlValue,
 } from './locks/redlock/fence/sql-fence.ts';
 export type { SqlDialect } from './locks/redlock/fence/transaction/dialect.ts';
-export type { TransactionFenceOptions } from './locks/redlock/fence/transaction/option.ts';
+export type { ExclusiveLock } from './locks/redlock/fence/transaction/holder.ts';
+export type { FencedCallOptions, TransactionFenceOptions } from './locks/redlock/fence/transaction/option.ts';
 export {
-  type ExclusiveLock,
+  type FencedCallback,
   type FenceEntry,
   type TransactionFence,
   transactionFence,
@@ -43,6 +44,7 @@ export type { Election, ElectOptions } from './locks/redlock/job/election.ts';
 export type { ForceReleaseOptions, InspectOptions } from './locks/redlock/job/inspect.ts';
 export type { RunOnceOptions } from './locks/redlock/job/run-once.ts';
 export type { Lock } from './locks/redlock/lock.ts';
+export type { LockProvider } from './locks/redlock/lock-host.ts';
 export type {
   Backoff,
   LockOptions,

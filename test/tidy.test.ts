@@ -129,6 +129,8 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'client/subscriber.ts subscribersByWatch': "one entry for each of the user's clients, shared by all locks",
   'locks/redlock/fence/transaction/transaction-fence.ts openTransactions':
     'each entry belongs to one async context, and names its fence',
+  'locks/redlock/fence/transaction/transaction-log.ts runningCallbacks':
+    'each entry belongs to one async context, and must see the transactions of all fences',
   'locks/redlock/hold/scope.ts lockScopes':
     'the async context, in which each Redlock only looks for its own locks',
   'locks/node-redlock/plain-quorum.ts known': "one entry for each set of the user's clients, held weakly",

@@ -15,6 +15,7 @@ import {
 } from './redlock/job/inspect.ts';
 import { type RunOnceOptions, runOnce } from './redlock/job/run-once.ts';
 import type { Lock } from './redlock/lock.ts';
+import { createHost, type LockHost, WITH_HOST } from './redlock/lock-host.ts';
 import { type LockOptions, MAX_DURATION_MS, type RedlockOptions } from './redlock/option.ts';
 import {
   assertKnownOptionNames,
@@ -48,7 +49,7 @@ const HOLD_OPTION_NAMES = ['ttlMs', 'label', 'maxHoldMs', 'signal'] as const;
  * `AbortSignal` that tells the holder when its lock is lost.
  *
  * Your process can be paused between checking a lock and writing, so no lock alone can rule out a late write. Where
- * that matters, have the resource check the fencing token: see {@link redisFence} and {@link SqlFence}.
+ * that matters, have the resource check the fencing token: see {@link transactionFence} and {@link redisFence}.
  *
  * @example
  * ```ts
@@ -422,6 +423,11 @@ export class Redlock {
       ...(timeoutMs !== undefined && { timeoutMs: checkInteger('timeoutMs', timeoutMs, 0, MAX_DURATION_MS) }),
       waitForLocks: waitForLocks === true,
     });
+  }
+
+  /** @internal */
+  [WITH_HOST]<T>(call: (host: LockHost) => Promise<T>): Promise<T> {
+    return this.#run((locks) => call(createHost(locks)));
   }
 
   /** Calls {@link Redlock.close}, for `await using`. */

@@ -4,6 +4,7 @@ import type { Timer, World } from '../../base/world.ts';
 import { LockLost } from './error.ts';
 import type { HeldLock } from './hold/held-lock.ts';
 import { lockScopes } from './hold/scope.ts';
+import { LOCK_LOSS_GRACE_MS } from './hold/supervisor.ts';
 import type { Lock } from './lock.ts';
 
 /** A function that runs while you hold a lock. Watch `lock.signal` to stop if the lock is lost. */
@@ -19,8 +20,6 @@ const RESTART_RESERVE_MS = 6_500;
 /** A shorter lock does without the reserve, instead of being renewed before this fraction has passed. */
 const MIN_EXTEND_AFTER_FRACTION = 0.25;
 const MIN_RENEWAL_DELAY_MS = 5;
-/** When its lock is lost, a callback has this long to stop by itself, so that its own error can be reported. */
-const LOCK_LOSS_GRACE_MS = 1_000;
 /** How many levels of `error.cause` are followed to find the end of the chain. */
 const MAX_CAUSE_DEPTH = 16;
 

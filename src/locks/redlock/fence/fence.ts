@@ -25,8 +25,8 @@ export interface Fenced {
  * - `'stale'`: a later holder has entered with a larger token.
  * - `'not-entered'`: the resource has never seen this token. Call `enter` before the first read.
  * - `'missing-row'`: you still hold the lock, but the row that you passed to `SqlFence.enter` doesn't exist.
- * - `'foreign-token'`: you still hold the lock, but the resource has a larger token from another Redis, prefix or lock name.
- *   The message says how to reset it.
+ * - `'foreign-token'`: you still hold the lock, but the resource has a larger token from another Redis, prefix or lock name,
+ *   or from the other master in a failover. The message says how to reset it.
  *
  * Only start over after `'stale'`. The last two reasons need Redis to confirm your lock. If it can't, or if you pass a bare token,
  * they are reported as `'stale'`.
@@ -106,7 +106,7 @@ function describeRejection({
     case 'foreign-token':
       return (
         `is smaller than the one stored for ${resource}, although you still hold the lock. That one came from another Redis, ` +
-        `prefix or lock name, so don't start over. Once nobody uses that other lock, ${detail ?? 'delete the stored token'}`
+        `prefix or lock name, or from the other master in a failover, so don't start over. Once nobody uses that other lock, ${detail ?? 'delete the stored token'}`
       );
   }
 }
@@ -114,6 +114,9 @@ function describeRejection({
 /**
  * Thrown instead of {@link StaleToken} when a fenced script may have run. Your client lost the reply and sent the call
  * again, and the fence rejected that second attempt. It is also thrown if the client returns another command's reply.
+ *
+ * {@link TransactionFence.using} throws it if a transaction may have committed, or if your callback was interrupted after one
+ * had. The original error is its `cause`.
  *
  * Don't simply start over, or the write may be applied twice. Acquire the lock again, and check the data first.
  *
@@ -131,7 +134,7 @@ export class OutcomeUnknown extends Error {
   static {
     enableCrossCopyInstanceof(OutcomeUnknown, 'OutcomeUnknown');
   }
-  /** The resource that rejected the token, or the lock's resources if the reply was another command's. */
+  /** The resource that rejected the token, or otherwise the lock's resources. */
   readonly resource: string;
   /** The caller's fencing token. */
   readonly token: number;
@@ -144,13 +147,19 @@ export class OutcomeUnknown extends Error {
     readonly highest: number | undefined;
     /** @internal */
     readonly isMismatched?: boolean;
+    /** Replaces the first sentence of the message. @internal */
+    readonly summary?: string;
+    /** @internal */
+    readonly cause?: unknown;
   }) {
     const { resource, token, highest } = evidence;
     const reason = evidence.isMismatched
       ? MISMATCH_MESSAGE
       : `${resource} now rejects the fencing token ${token}, but the client may have resent the call after losing a reply`;
+    const { summary = `the fenced script may have run: ${reason}`, cause } = evidence;
     super(
-      `the fenced script may have run: ${reason}. Acquire the lock again, and check the data before you repeat the write`,
+      `${summary}. Acquire the lock again, and check the data before you repeat the write`,
+      cause === undefined ? undefined : { cause },
     );
     this.name = 'OutcomeUnknown';
     this.resource = resource;

@@ -14,6 +14,8 @@ export interface LockView {
   readonly value: string;
   /** Whether the lock is held, according to this process's clocks. */
   isHeld(): boolean;
+  /** Whether the lock's signal has aborted. Missing for a lock of 0.12, and for one that the drop-in has rebuilt. */
+  isAborted?(): boolean;
   /** Asks Redis whether the lock is held, without changing it. @throws LockUnavailable if no quorum answers */
   confirm(): Promise<boolean>;
 }
@@ -30,6 +32,7 @@ export function viewHeldLock(held: HeldLock): LockView {
     resources,
     value,
     isHeld: () => held.isHeld,
+    isAborted: () => held.signal.aborted,
     confirm: async () => held.isHeld && isSoleHolder(held.context, claim.resources, value),
   };
 }

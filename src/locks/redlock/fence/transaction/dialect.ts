@@ -8,18 +8,24 @@
  *
  * Values are inlined, because every library has its own placeholders. They are all digests, integers or validated entries.
  * Results are rows, because libraries disagree about row counts, and wrap errors.
+ * A statement for several names locks their rows in the given order, as one statement for each would. Otherwise holders could deadlock.
  */
 
 /** The SQL dialect of your database. Use `'mysql'` for MariaDB too. */
 export type SqlDialect = 'postgres' | 'mysql' | 'sqlite';
 
-/** A holder's request to write its mark. */
-export interface NewMark {
-  readonly name: string;
+/** A holder's request to write its marks. */
+export interface NewMarks {
+  readonly names: readonly string[];
   readonly token: number;
   readonly holderId: string;
-  /** An entry to replace even though its token isn't smaller. */
-  readonly replaces?: string | undefined;
+  /** The entries to replace even though their tokens aren't smaller. */
+  readonly replaces: readonly string[];
+}
+
+export interface StoredMark {
+  readonly name: string;
+  readonly entry: string;
 }
 
 export interface Dialect {
@@ -27,12 +33,14 @@ export interface Dialect {
   readonly databases: string;
   /** A statement that other databases and older versions reject. */
   readonly probe: string;
-  /** Writes a mark if there is none, or if the stored one has a smaller token or is the one to replace. */
-  upsert(table: string, mark: NewMark): string;
-  /** Whether `upsert` returns the entry that it has written, with every library. */
+  /** Writes each mark if there is none, or if the stored one has a smaller token or is one to replace. */
+  upsert(table: string, marks: NewMarks): string;
+  /** Whether `upsert` returns the marks that it has written, with every library. */
   readonly hasReturning: boolean;
-  /** Returns the entry if it is still stored, and locks its row until the transaction ends. */
-  lockEntry(table: string, name: string, entry: string): string;
+  /** Returns the marks that are still stored, and locks their rows until the transaction ends. */
+  lockMarks(table: string, marks: readonly StoredMark[]): string;
+  /** Whether a failed statement aborts its transaction, so that `COMMIT` rolls back without an error. */
+  readonly abortsOnError: boolean;
   /** A statement that fails inside a transaction, for a database whose transactions read old snapshots by default. */
   readonly rejectTransaction?: string;
 }
@@ -43,46 +51,67 @@ const COLUMNS = 'name, token, entry, entered';
 export const COMMON_SQL = {
   createTable: (table: string) =>
     `CREATE TABLE ${table} (name VARCHAR(64) PRIMARY KEY, token BIGINT NOT NULL, entry VARCHAR(80) NOT NULL, entered BIGINT NOT NULL)`,
-  selectEntry: (table: string, name: string) => `SELECT entry FROM ${table} WHERE name = '${name}'`,
+  selectMarks: (table: string, names: readonly string[]) =>
+    `SELECT name, entry FROM ${table} WHERE name IN (${formatList(names)})`,
   selectNothing: (table: string) => `SELECT ${COLUMNS} FROM ${table} WHERE 1 = 0`,
   ping: 'SELECT 1',
 };
 
-function createOnConflictSql(
-  uniqueValue: string,
-  nowSeconds: string,
-): Pick<Dialect, 'probe' | 'upsert' | 'lockEntry'> {
+/** SQL has no empty lists, so no values become one empty string, which matches nothing. */
+function formatList(values: readonly string[]): string {
+  return `'${values.join("', '")}'`;
+}
+
+/** Two lists are enough, because an entry is never stored under another name. */
+function matchMarks(marks: readonly StoredMark[]): string {
+  return `name IN (${formatList(marks.map(({ name }) => name))}) AND entry IN (${formatList(marks.map(({ entry }) => entry))})`;
+}
+
+function lockByUpdate(table: string, marks: readonly StoredMark[]): string {
+  return `UPDATE ${table} SET token = token WHERE ${matchMarks(marks)} RETURNING name, entry`;
+}
+
+function createOnConflictSql(uniqueValue: string, nowSeconds: string): Pick<Dialect, 'probe' | 'upsert'> {
   return {
     probe: `SELECT ${uniqueValue}, ${nowSeconds}`,
-    upsert: (table, { name, token, holderId, replaces = '' }) =>
-      `INSERT INTO ${table} AS mark (${COLUMNS}) VALUES ('${name}', ${token}, '${holderId}' || ${uniqueValue}, ${nowSeconds}) ` +
-      'ON CONFLICT (name) DO UPDATE SET token = excluded.token, entry = excluded.entry, entered = excluded.entered ' +
-      `WHERE mark.token < excluded.token OR mark.entry = '${replaces}' RETURNING entry`,
-    // SQLite has no FOR UPDATE, and only a write takes its write lock.
-    lockEntry: (table, name, entry) =>
-      `UPDATE ${table} SET token = token WHERE name = '${name}' AND entry = '${entry}' RETURNING entry`,
+    upsert(table, { names, token, holderId, replaces }) {
+      const rows = names.map(
+        (name) => `('${name}', ${token}, '${holderId}' || ${uniqueValue}, ${nowSeconds})`,
+      );
+      return (
+        `INSERT INTO ${table} AS mark (${COLUMNS}) VALUES ${rows.join(', ')} ` +
+        'ON CONFLICT (name) DO UPDATE SET token = excluded.token, entry = excluded.entry, entered = excluded.entered ' +
+        `WHERE mark.token < excluded.token OR mark.entry IN (${formatList(replaces)}) RETURNING name, entry`
+      );
+    },
   };
 }
 
 const MYSQL: Dialect = {
   databases: 'MySQL or MariaDB',
   probe: 'SELECT UNIX_TIMESTAMP()',
-  upsert(table, { name, token, holderId, replaces = '' }) {
+  upsert(table, { names, token, holderId, replaces }) {
     const newEntry = `CONCAT('${holderId}', UUID())`;
+    const rows = names.map((name) => `('${name}', ${token}, ${newEntry}, UNIX_TIMESTAMP())`);
     // MySQL assigns from left to right, so this condition sees the new entry.
     const isOwn = `LEFT(entry, ${holderId.length}) = '${holderId}'`;
     return (
-      `INSERT INTO ${table} (${COLUMNS}) VALUES ('${name}', ${token}, ${newEntry}, UNIX_TIMESTAMP()) ` +
-      `ON DUPLICATE KEY UPDATE entry = IF(token < ${token} OR entry = '${replaces}', ${newEntry}, entry), ` +
+      `INSERT INTO ${table} (${COLUMNS}) VALUES ${rows.join(', ')} ` +
+      `ON DUPLICATE KEY UPDATE entry = IF(token < ${token} OR entry IN (${formatList(replaces)}), ${newEntry}, entry), ` +
       `token = IF(${isOwn}, ${token}, token), entered = IF(${isOwn}, UNIX_TIMESTAMP(), entered)`
     );
   },
   hasReturning: false,
-  lockEntry(table, name, entry) {
-    const select = COMMON_SQL.selectEntry(table, name);
-    // FOR UPDATE reads the latest row. The subquery reads the transaction's snapshot, and so rejects one that predates the entry.
-    return `${select} AND entry = '${entry}' AND entry = (${select}) FOR UPDATE`;
+  lockMarks(table, marks) {
+    const selects = marks.map(({ name, entry }) => {
+      const row = `FROM ${table} WHERE name = '${name}'`;
+      // FOR UPDATE reads the latest row. The subquery reads the transaction's snapshot, and so rejects one that predates the entry.
+      return `SELECT name, entry ${row} AND entry = '${entry}' AND entry = (SELECT entry ${row}) FOR UPDATE`;
+    });
+    // With a list of names, MySQL would lock in the order of its index, and might scan and lock the whole table.
+    return selects.length === 1 ? selects[0]! : `(${selects.join(') UNION ALL (')})`;
   },
+  abortsOnError: false,
   rejectTransaction: 'SET TRANSACTION READ WRITE',
 };
 
@@ -91,6 +120,13 @@ export const DIALECTS: Readonly<Record<SqlDialect, Dialect>> = {
     ...createOnConflictSql('gen_random_uuid()', 'EXTRACT(EPOCH FROM now())'),
     databases: 'PostgreSQL 13 or later',
     hasReturning: true,
+    // An UPDATE locks rows in whatever order it finds them.
+    lockMarks: (table, marks) =>
+      marks.length === 1
+        ? lockByUpdate(table, marks)
+        : `SELECT name, entry FROM ${table} WHERE ${matchMarks(marks)} ` +
+          `ORDER BY array_position(ARRAY[${formatList(marks.map(({ name }) => name))}], CAST(name AS TEXT)) FOR UPDATE`,
+    abortsOnError: true,
   },
   mysql: MYSQL,
   sqlite: {
@@ -98,5 +134,8 @@ export const DIALECTS: Readonly<Record<SqlDialect, Dialect>> = {
     databases: 'SQLite 3.38 or later',
     // Sequelize drops the rows of an INSERT. RETURNING is still needed, because better-sqlite3's all() throws without it.
     hasReturning: false,
+    // SQLite has no FOR UPDATE, and only a write takes its write lock.
+    lockMarks: lockByUpdate,
+    abortsOnError: false,
   },
 };

@@ -1,10 +1,24 @@
 /** Reads and writes the fence's table through the user's `query` function. */
-import { COMMON_SQL, DIALECTS, type Dialect, type NewMark, type SqlDialect } from './dialect.ts';
+import { runOutsideSchedule } from '../../../../base/debug/observer.ts';
+import {
+  COMMON_SQL,
+  DIALECTS,
+  type Dialect,
+  type NewMarks,
+  type SqlDialect,
+  type StoredMark,
+} from './dialect.ts';
 import { andThen, type MaybeAsync } from './maybe-async.ts';
 import type { TransactionFenceOptions } from './option.ts';
 
 /** Entries go back into statements, so anything else is rejected. */
 const ENTRY_PATTERN = /^[\w-]+$/;
+const OUTER_TRANSACTION_MESSAGE =
+  'the fence was used inside another transaction, whose reads may be out of date. Acquire the lock and enter ' +
+  'the fence outside any transaction, and let entry.transaction() start one';
+
+/** The stored entry for each name that has a row. */
+export type Entries = ReadonlyMap<string, string>;
 
 export class MarkTable<Tx> {
   readonly name: string;
@@ -19,23 +33,33 @@ export class MarkTable<Tx> {
     this.#query = query;
   }
 
-  /** Tries to write a mark, and returns the entry that is stored afterwards. */
-  write(mark: NewMark, tx?: Tx): MaybeAsync<string | undefined> {
+  /** Tries to write marks, and returns the entries that are stored afterwards. */
+  write(marks: NewMarks, tx?: Tx): MaybeAsync<Entries> {
     const { upsert, hasReturning } = this.#dialect;
-    return andThen(this.#query(upsert(this.name, mark), tx), (result) => {
-      const written = hasReturning ? parseEntry(result) : undefined;
-      return written ?? this.read(mark.name, tx);
+    const { names } = marks;
+    return andThen(this.#query(upsert(this.name, marks), tx), (result) => {
+      const written = hasReturning ? parseEntries(result) : undefined;
+      return written?.size === names.length ? written : this.read(names, tx);
     });
   }
 
-  read(name: string, tx?: Tx): MaybeAsync<string | undefined> {
-    return andThen(this.#query(COMMON_SQL.selectEntry(this.name, name), tx), parseEntry);
+  read(names: readonly string[], tx?: Tx): MaybeAsync<Entries> {
+    return andThen(this.#query(COMMON_SQL.selectMarks(this.name, names), tx), parseEntries);
   }
 
-  /** Returns whether the entry is still stored. If it is, nobody can replace it until the transaction ends. */
-  lock(name: string, entry: string, tx: Tx): MaybeAsync<boolean> {
-    const result = this.#query(this.#dialect.lockEntry(this.name, name, entry), tx);
-    return andThen(result, (rows) => parseEntry(rows) === entry);
+  /** Returns the first mark that is no longer stored. Nobody can replace the others until the transaction ends. */
+  lock<Mark extends StoredMark>(marks: readonly Mark[], tx: Tx): MaybeAsync<Mark | undefined> {
+    return andThen(this.#query(this.#dialect.lockMarks(this.name, marks), tx), (result) => {
+      const stored = parseEntries(result);
+      return marks.find(({ name, entry }) => stored.get(name) !== entry);
+    });
+  }
+
+  /** Rejects with the driver's error if an earlier statement has aborted the transaction. Most libraries don't notice that. */
+  assertCanCommit(tx: Tx): MaybeAsync<unknown> {
+    return this.#dialect.abortsOnError
+      ? runOutsideSchedule(() => this.#query(COMMON_SQL.ping, tx))
+      : undefined;
   }
 
   /** @throws RangeError on MySQL, if `query` runs inside a transaction */
@@ -46,7 +70,7 @@ export class MarkTable<Tx> {
       await this.#query(sql, undefined);
     } catch (cause) {
       await this.assertDialect(cause);
-      throw (await this.rejects(sql)) ? createOuterTransactionError({ cause }) : cause;
+      throw (await this.rejects(sql)) ? new RangeError(OUTER_TRANSACTION_MESSAGE, { cause }) : cause;
     }
   }
 
@@ -75,11 +99,11 @@ export class MarkTable<Tx> {
   }
 }
 
-export function createOuterTransactionError(options?: ErrorOptions): RangeError {
+/** Both causes look the same to the fence, so the message names both. */
+export function createHiddenMarkError(table: string): RangeError {
   return new RangeError(
-    'the fence was used inside another transaction, whose reads may be out of date. Acquire the lock and call ' +
-      'fence.enter(lock) outside any transaction, and let entry.transaction() start one',
-    options,
+    `the transaction can't see the row that the fence has written to ${table}. If your transaction function selects a tenant's ` +
+      `schema or role, add the schema to the table option, or select them inside your callback. Otherwise ${OUTER_TRANSACTION_MESSAGE}`,
   );
 }
 
@@ -89,16 +113,21 @@ export function createRowsError(): TypeError {
   );
 }
 
-function parseEntry(result: unknown): string | undefined {
+function parseEntries(result: unknown): Entries {
   const wrapped: unknown = Array.isArray(result) ? result[0] : Object(result).rows;
   const rows = Array.isArray(wrapped) ? wrapped : result;
   if (!Array.isArray(rows)) throw createRowsError();
-  if (rows.length === 0) return undefined;
-  const entry: unknown = Object(rows[0]).entry;
-  if (typeof entry !== 'string' || !ENTRY_PATTERN.test(entry)) throw createRowsError();
-  if (rows.length > 1)
+  const entries = new Map<string, string>();
+  for (const row of rows) {
+    const { name, entry }: Record<string, unknown> = Object(row);
+    if (name === undefined || typeof entry !== 'string' || !ENTRY_PATTERN.test(entry))
+      throw createRowsError();
+    // Drivers return a Buffer for a binary column.
+    entries.set(name instanceof Uint8Array ? new TextDecoder().decode(name) : String(name), entry);
+  }
+  if (rows.length > entries.size)
     throw new Error(
       "the fence's table has several rows for one lock. Empty it, and make the column name its primary key",
     );
-  return entry;
+  return entries;
 }

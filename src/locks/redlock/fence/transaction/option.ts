@@ -1,6 +1,8 @@
-/** The options of `transactionFence`. */
-import { checkFunction, checkOneOf } from '../../../../base/input/option-value.ts';
+/** The options of `transactionFence` and of its `using`. */
+import { checkFunction, checkInteger, checkOneOf } from '../../../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../../../base/option-name.ts';
+import { LOCK_OPTION_NAMES, type LockOptions } from '../../option.ts';
+import { assertKnownOptionNames } from '../../option-check.ts';
 import { checkIdentifier } from '../sql-name.ts';
 import { DIALECTS, type SqlDialect } from './dialect.ts';
 
@@ -45,4 +47,31 @@ export function resolveFenceOptions<Tx, TxOptions>(
     transaction: checkFunction('transaction', options.transaction),
     table: checkIdentifier(options.table ?? 'tidelock_fences'),
   };
+}
+
+/** Options for {@link TransactionFence.using}: those of an exclusive lock, which apply to each attempt, and two of its own. */
+export interface FencedCallOptions extends Omit<LockOptions, 'shared' | 'permits' | 'renew' | 'signal'> {
+  /**
+   * How many times to start over after losing the lock, from 0 to 100. Your callback is never repeated once one of its transactions
+   * has or may have committed. The first retry waits for a random time of up to 400 ms, and that limit doubles each time, up to 10 s.
+   * @defaultValue `0`
+   */
+  readonly retries?: number;
+  /**
+   * Cancels the whole call, not only the wait for the lock. No further transaction starts, and your callback has one second to stop.
+   * `lock.signal` aborts too, unless you have re-entered the lock.
+   */
+  readonly signal?: AbortSignal;
+}
+
+const MAX_RETRIES = 100;
+const CALL_OPTION_NAMES = [...LOCK_OPTION_NAMES, 'retries'] as (keyof FencedCallOptions)[];
+
+export function parseCallOptions(options: FencedCallOptions = {}): {
+  readonly retries: number;
+  readonly lockOptions: LockOptions;
+} {
+  assertKnownOptionNames(options, CALL_OPTION_NAMES, 'fence.using');
+  const { retries = 0, ...lockOptions } = options;
+  return { retries: checkInteger('retries', retries, 0, MAX_RETRIES), lockOptions };
 }

@@ -5,7 +5,7 @@
  */
 import { RealWorld, type World } from '../../../../base/world.ts';
 import { COMMON_SQL } from './dialect.ts';
-import { createRowsError, type MarkTable } from './mark-table.ts';
+import { createRowsError, type Entries, type MarkTable } from './mark-table.ts';
 import { andThen, isThenable, type MaybeAsync } from './maybe-async.ts';
 
 /** A `query` function that ignores `tx` waits forever if the transaction has taken the pool's last connection. */
@@ -25,10 +25,10 @@ export async function verifySetup<Tx>(
   transaction: RunTransaction<Tx>,
   world: World = new RealWorld(),
 ): Promise<VerifiedSetup> {
-  const mark = { name: world.randomName(NAME_BYTES), token: 0, holderId: 'test' };
+  const mark = { names: [world.randomName(NAME_BYTES)], token: 0, holderId: 'test', replaces: [] };
   let hasWritten = false;
-  const rollBack = (entry: string | undefined) => {
-    if (entry === undefined) throw createRowsError();
+  const rollBack = (entries: Entries) => {
+    if (entries.size === 0) throw createRowsError();
     hasWritten = true;
     throw new Error('the fence is testing a rollback');
   };
@@ -48,7 +48,7 @@ export async function verifySetup<Tx>(
       await table.assertDialect(error);
       throw await explainFailure(table, error);
     }
-    if ((await table.read(mark.name)) === undefined) return { isSynchronous: pending === undefined };
+    if ((await table.read(mark.names)).size === 0) return { isSynchronous: pending === undefined };
     throw new TypeError(
       "a row that the fence wrote has survived a rollback. The fence's transaction function must start a new transaction, " +
         `its query function must use the tx that it is given, and on MySQL ${table.name} must use InnoDB`,

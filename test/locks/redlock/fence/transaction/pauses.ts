@@ -2,9 +2,12 @@
  * Pauses a holder before each of its database calls in turn, and gives its lock to a successor. Both deposit money: they read a
  * balance, and then write it back with a ledger row. The data is the oracle.
  */
+import { AsyncResource } from 'node:async_hooks';
 import { Engine } from '../../../../../src/index.ts';
 import { COMMON_SQL } from '../../../../../src/locks/redlock/fence/transaction/dialect.ts';
 import {
+  type FenceEntry,
+  type Lock,
   Redlock,
   StaleToken,
   type TransactionFenceOptions,
@@ -29,12 +32,14 @@ export const TABLES = [
 ];
 
 /** The last two are controls, which must damage the data. */
-export type Protection = 'fence' | 'none' | 'enter after the read';
+export type Protection = 'fence' | 'one call' | 'none' | 'enter after the read';
 
 class Depositor {
   /** Called before each database call. */
   beforeCall: (call: string) => Promise<unknown> | undefined = () => undefined;
   isInTransaction = false;
+  /** The latest lock of `fence.using`. */
+  lock: Lock | undefined;
   readonly locks: Redlock;
   readonly #database: Database;
   readonly #glue: Glue;
@@ -67,26 +72,45 @@ class Depositor {
 
   /** Resolves to false if the fence has rejected the deposit. */
   async deposit(amount: number, protection: Protection): Promise<boolean> {
-    const lock = await this.locks.acquire('wallet');
     try {
-      let entry = protection === 'fence' ? await this.#fence.enter(lock) : undefined;
-      await this.beforeCall('SELECT');
-      const [wallet] = await this.#database.select('SELECT balance FROM wallets');
-      if (protection === 'enter after the read') {
-        await this.beforeCall('ENTER');
-        entry = await this.#fence.enter(lock);
-      }
-      await (entry ?? this.#glue).transaction(async (tx: unknown) => {
-        await this.#glue.query(`INSERT INTO ledger VALUES (${amount})`, tx);
-        await this.#glue.query(`UPDATE wallets SET balance = ${Number(wallet?.balance) + amount}`, tx);
-      }, undefined);
+      if (protection === 'one call')
+        await this.#fence.using(this.locks, 'wallet', async (entry, lock) => {
+          this.lock = lock;
+          await this.#write(entry, await this.#read(), amount);
+        });
+      else await this.#depositByHand(amount, protection);
       return true;
     } catch (error) {
       if (error instanceof StaleToken) return false;
       throw error;
+    }
+  }
+
+  async #depositByHand(amount: number, protection: Protection): Promise<void> {
+    const lock = await this.locks.acquire('wallet');
+    try {
+      let entry = protection === 'fence' ? await this.#fence.enter(lock) : undefined;
+      const balance = await this.#read();
+      if (protection === 'enter after the read') {
+        await this.beforeCall('ENTER');
+        entry = await this.#fence.enter(lock);
+      }
+      await this.#write(entry ?? this.#glue, balance, amount);
     } finally {
       await lock.release();
     }
+  }
+
+  async #read(): Promise<number> {
+    await this.beforeCall('SELECT');
+    return Number((await this.#database.select('SELECT balance FROM wallets'))[0]?.balance);
+  }
+
+  async #write(through: FenceEntry<unknown> | Glue, balance: number, amount: number): Promise<void> {
+    await through.transaction(async (tx: unknown) => {
+      await this.#glue.query(`INSERT INTO ledger VALUES (${amount})`, tx);
+      await this.#glue.query(`UPDATE wallets SET balance = ${balance + amount}`, tx);
+    }, undefined);
   }
 }
 
@@ -103,6 +127,8 @@ export async function tryEveryPause(database: Database, glue: Glue, protection: 
   const first = new Depositor(engine, database, glue);
   const second = new Depositor(engine, database, glue);
   const totals = { pauses: 0, rejected: 0, damaged: 0 };
+  // Without its own context, the successor's transaction would count as part of the paused holder's work.
+  const startSuccessor = AsyncResource.bind(() => second.deposit(10, protection));
 
   async function run({ pauseAt, writesLater }: Trial): Promise<boolean> {
     for (const sql of ['DELETE FROM ledger', 'UPDATE wallets SET balance = 0']) await database.select(sql);
@@ -117,7 +143,9 @@ export async function tryEveryPause(database: Database, glue: Glue, protection: 
     first.beforeCall = async () => {
       if (calls++ !== pauseAt) return;
       engine.call('DEL', 'lock:{wallet}');
-      successor = second.deposit(10, protection).finally(() => (hasStopped = true));
+      // The holder notices its loss, which would make `locks.using` throw even after a commit.
+      first.lock?.held.markLost();
+      successor = startSuccessor().finally(() => (hasStopped = true));
       await until(
         'the successor stops or is blocked',
         async () => hasStopped || (first.isInTransaction && (await (database.hasWaiter?.() ?? true))),

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import pg from 'pg';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Engine } from '../../../../../src/index.ts';
 import { type Lock, Redlock, StaleToken, transactionFence } from '../../../../../src/redlock.ts';
 import { ROOT } from '../../../../support/project-files.ts';
@@ -10,17 +10,38 @@ import { isInstalled, loadDriver, startMariaDb } from '../../../../support/race/
 import { hasPostgres, startPostgres } from '../../../../support/race/postgres.ts';
 import { createTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 import { captureWarnings } from '../../../../support/warnings.ts';
+import { RELEASES } from '../../released/index.ts';
 import { type Database, type Glue, TABLES, tryEveryPause } from './pauses.ts';
+import { openSqlite } from './sqlite.ts';
 import { STACKS, type Stack, StackProject, sampleAfter } from './stacks.ts';
 
-const PRUNE = sampleAfter('delete old rows');
-const NOW = { postgres: 'EXTRACT(EPOCH FROM now())', mysql: 'UNIX_TIMESTAMP()', sqlite: 'unixepoch()' };
+const PRUNE = {
+  postgres: sampleAfter('delete old rows'),
+  mysql: sampleAfter('On MySQL and MariaDB, run'),
+  sqlite: sampleAfter('delete old rows').replace('EXTRACT(EPOCH FROM now())', 'unixepoch()'),
+};
+const END_IDLE_TRANSACTION = {
+  postgres: 'SET LOCAL idle_in_transaction_session_timeout = 50',
+  mysql: 'SET SESSION idle_transaction_timeout = 1',
+};
+/** The default of pg and mysql2. */
+const POOL_SIZE = 10;
+const MANY_NAMES = Array.from({ length: 256 }, (_, i) => `n${i}`);
 const WRITE = 'INSERT INTO ledger VALUES (1)';
 
-function acquire(name = 'a'): Promise<Lock> {
+function createLocks(): Redlock {
   const locks = new Redlock([new Engine()], { ttlMs: 120_000 });
   onTestFinished(() => locks.close());
-  return locks.acquire(name);
+  return locks;
+}
+
+function acquire(names: string | readonly string[] = 'a'): Promise<Lock> {
+  return createLocks().acquire(names);
+}
+
+/** Runs a pruning script of the manual. */
+async function prune({ select }: Database, dialect: Glue['dialect']): Promise<void> {
+  for (const sql of PRUNE[dialect].trim().split('\n')) await select(sql);
 }
 
 async function openPostgres() {
@@ -44,30 +65,6 @@ async function openMariaDb() {
   return { config, select, hasWaiter, close: () => client.end().finally(server.stop) };
 }
 
-/** An asynchronous driver with one connection, so that a holder can be paused inside its transaction. */
-function openSqlite(): Database & { readonly glue: Glue } {
-  const db = new (loadDriver('better-sqlite3'))();
-  for (const sql of TABLES) db.exec(sql);
-  let queue: Promise<unknown> = Promise.resolve();
-  const inTurn = <T>(work: () => Promise<T>) => {
-    const result = queue.then(work);
-    queue = result.catch(() => {});
-    return result;
-  };
-  const run = async (sql: string) => (db.prepare(sql).reader ? db.prepare(sql).all() : db.exec(sql));
-  const select = (sql: string) => inTurn(() => run(sql));
-  const transaction: Glue['transaction'] = (work) =>
-    inTurn(() =>
-      work(db.exec('BEGIN'))
-        .then(() => run('COMMIT'))
-        .finally(() => db.inTransaction && run('ROLLBACK')),
-    );
-  return {
-    select,
-    glue: { dialect: 'sqlite', query: (sql, tx) => (tx ? run(sql) : select(sql)), transaction },
-  };
-}
-
 /** Defines the tests that every stack must pass. */
 function testContract(getDatabase: () => Database, getGlue: () => Glue): void {
   const select = (sql: string) => getDatabase().select(sql);
@@ -77,11 +74,12 @@ function testContract(getDatabase: () => Database, getGlue: () => Glue): void {
 
   it('keeps the data correct wherever the holder is paused, unlike the lock alone', async () => {
     const expected = {
-      postgres: { pauses: 14, rejected: 8 },
+      postgres: { pauses: 16, rejected: 8 },
       mysql: { pauses: 18, rejected: 12 },
       sqlite: { pauses: 16, rejected: 8 },
     }[getGlue().dialect];
-    expect(await tryEveryPause(getDatabase(), getGlue(), 'fence')).toEqual({ ...expected, damaged: 0 });
+    for (const protection of ['fence', 'one call'] as const)
+      expect(await tryEveryPause(getDatabase(), getGlue(), protection)).toEqual({ ...expected, damaged: 0 });
     expect((await tryEveryPause(getDatabase(), getGlue(), 'none')).damaged).toBeGreaterThan(0);
   });
 
@@ -104,9 +102,29 @@ function testContract(getDatabase: () => Database, getGlue: () => Glue): void {
     for (const name of ['unused', 'used']) await fence.enter(await acquire(name));
     await select('UPDATE tidelock_fences SET entered = entered - 31 * 86400');
     const entry = await fence.enter(await acquire('used'));
-    await select(PRUNE.replace(NOW.postgres, NOW[getGlue().dialect]));
+    await prune(getDatabase(), getGlue().dialect);
     expect(await entry.transaction(() => 7)).toBe(7);
     expect(await select('SELECT name FROM tidelock_fences')).toHaveLength(1);
+  });
+
+  it('sends as many statements for 256 names as for one, and checks each name', async () => {
+    captureWarnings('TIDELOCK_FENCE');
+    const query = vi.fn(getGlue().query);
+    const fence = transactionFence({ ...getGlue(), query });
+    const locks = createLocks();
+    const countStatements = async (names: readonly string[]) => {
+      query.mockClear();
+      await fence.using(locks, names, (entry) => entry.transaction(() => {}));
+      return query.mock.calls.length;
+    };
+    await countStatements(['n7']);
+    expect(await countStatements(MANY_NAMES)).toBe(await countStatements(['n7']));
+
+    await select("UPDATE tidelock_fences SET token = token * 2, entry = name WHERE name < '8'");
+    const entry = await locks.using(MANY_NAMES, (lock) => fence.enter(lock));
+    expect(await entry.transaction(() => 7)).toBe(7);
+    await locks.using('n77', (lock) => fence.enter(lock));
+    await expect(entry.transaction(() => 8)).rejects.toMatchObject({ reason: 'stale', resource: 'n77' });
   });
 
   it('explains a wrong dialect', async () => {
@@ -121,6 +139,55 @@ function testContract(getDatabase: () => Database, getGlue: () => Glue): void {
     await expect(transactionFence({ ...getGlue(), table: 'absent' }).enter(await acquire())).rejects.toThrow(
       sampleAfter('## The table').replace('tidelock_fences', 'absent').replace(';\n', ''),
     );
+  });
+}
+
+/** Defines the tests of row locks, which only depend on the server. */
+function testBlocking(getDatabase: () => Database, getGlue: () => Glue): void {
+  it('keeps the pool usable behind a stuck transaction, however many callers give up', async () => {
+    captureWarnings('TIDELOCK_FENCE');
+    const locks = createLocks();
+    const stuck = await locks.using('a', (lock) => transactionFence(getGlue()).enter(lock));
+    const fence = transactionFence(getGlue());
+    await stuck.transaction(async () => {
+      const calls = Array.from({ length: POOL_SIZE + 1 }, async () => {
+        const lock = await locks.acquire('a');
+        await Promise.all([
+          expect(fence.enter(lock)).rejects.toThrow('waiting for the database'),
+          lock.release(),
+        ]);
+      });
+      await Promise.all(calls);
+      expect(await fence.using(locks, 'b', (entry) => entry.transaction(() => 7))).toBe(7);
+    });
+    expect(await fence.using(locks, 'a', (entry) => entry.transaction(() => 8))).toBe(8);
+  });
+
+  it.each(['enter', 'transaction'])("locks many rows in 0.12's order, and no others, in %s", async (step) => {
+    const names = MANY_NAMES.slice(0, 8);
+    const locks = createLocks();
+    const fence = transactionFence(getGlue());
+    const released = RELEASES['0.12.0'].transactionFence(getGlue());
+    await locks.using('other', (lock) => fence.enter(lock));
+    const lock = await locks.acquire(names);
+    const entry = await fence.enter(lock);
+    await entry.transaction(() => locks.using(['other', 'new'], (other) => released.enter(other)));
+
+    // The released holder stops after its first row, until the new one waits. Any other order would deadlock.
+    let rival: Promise<unknown> | undefined;
+    const query: Glue['query'] = async (sql, tx) => {
+      const rows = await getGlue().query(sql, tx);
+      await afterQuery();
+      return rows;
+    };
+    const afterQuery = vi.fn();
+    const old = await RELEASES['0.12.0'].transactionFence({ ...getGlue(), query }).enter(lock);
+    afterQuery.mockImplementationOnce(() => {
+      rival = step === 'enter' ? fence.enter(lock) : entry.transaction(() => 8);
+      return expect.poll(() => getDatabase().hasWaiter?.()).toBe(true);
+    });
+    expect(await old.transaction(() => 7)).toBe(7);
+    expect(await rival).toBeDefined();
   });
 }
 
@@ -189,6 +256,44 @@ describe.runIf(hasPostgres && isInstalled('prisma', 'mariadbd'))("the manual's s
       expect(await servers[dialect].select('SELECT * FROM ledger')).toEqual([]);
     });
 
+    it('only resolves if it has committed, when the callback catches a unique violation', async () => {
+      const { query } = stack.glue;
+      const work = async (tx: unknown) => {
+        await query(WRITE, tx);
+        await Promise.allSettled([query('INSERT INTO wallets VALUES (1, 0)', tx)]);
+      };
+      const [{ status }] = await Promise.allSettled([
+        transactionFence(stack.glue).using(createLocks(), 'a', (entry) => entry.transaction(work)),
+      ]);
+      const { length } = await servers[dialect].select('SELECT * FROM ledger');
+      expect([status, length]).toEqual(dialect === 'postgres' ? ['rejected', 0] : ['fulfilled', 1]);
+    });
+
+    it("lets the next holder in, and commits nothing, when the server ends a paused holder's connection", async () => {
+      captureWarnings('TIDELOCK_FENCE');
+      const { query } = stack.glue;
+      const entry = await transactionFence(stack.glue).enter(await acquire());
+      const successor = await acquire();
+      const work = vi.fn(async (tx: unknown) => {
+        await query(WRITE, tx);
+        await query(END_IDLE_TRANSACTION[dialect], tx);
+        await (await transactionFence(stack.glue).enter(successor)).transaction((next) =>
+          query('INSERT INTO ledger VALUES (10)', next),
+        );
+        await query(WRITE, tx);
+      });
+      await expect(entry.transaction(work)).rejects.toThrow();
+      // postgres.js rejects while the callback is still running.
+      await expect(work.mock.results[0]?.value).rejects.toThrow();
+      expect(await servers[dialect].select('SELECT * FROM ledger')).toEqual([{ amount: 10 }]);
+    });
+
+    if (name === 'pg' || name === 'mysql2')
+      testBlocking(
+        () => servers[dialect],
+        () => stack.glue,
+      );
+
     if (name === 'Prisma' || name === 'Drizzle')
       it("reads the table through the manual's schema", async () => {
         await transactionFence(stack.glue).enter(await acquire());
@@ -212,22 +317,21 @@ describe.runIf(hasPostgres && isInstalled('prisma', 'mariadbd'))("the manual's s
         await expect(fence.enter(await acquire())).rejects.toThrow('primary key');
       });
 
-    if (name === 'pg')
-      it("lets the next holder in when PostgreSQL ends a paused holder's transaction", async () => {
-        captureWarnings('TIDELOCK_FENCE');
-        const entry = await transactionFence(stack.glue).enter(await acquire());
-        const paused = entry.transaction(async (tx) => {
-          await stack.glue.query(`${WRITE}; SET LOCAL idle_in_transaction_session_timeout = 50`, tx);
-          await transactionFence(stack.glue).enter(await acquire());
-        });
-        await expect(paused).rejects.toThrow(/connection/i);
-        expect(await servers.postgres.select('SELECT * FROM ledger')).toEqual([]);
+    if (name === 'mysql2')
+      it("lets holders enter while the manual's pruning is uncommitted", async () => {
+        const locks = createLocks();
+        const fence = transactionFence(stack.glue);
+        await fence.using(locks, 'a', () => {});
+        await servers.mysql.select('SET autocommit = 0');
+        onTestFinished(async () => void (await servers.mysql.select('SET autocommit = 1')));
+        await prune(servers.mysql, 'mysql');
+        expect(await fence.using(locks, ['a', 'b'], (entry) => entry.transaction(() => 7))).toBe(7);
       });
   });
 
   describe('on SQLite', () => {
     let sqlite: ReturnType<typeof openSqlite>;
-    beforeAll(() => {
+    beforeEach(() => {
       sqlite = openSqlite();
     });
     testContract(

@@ -19,8 +19,9 @@ export function sampleAfter(text: string): string {
   return sample;
 }
 
-const PG_POOL = "import pg from 'pg'; export const pool = new pg.Pool(config);";
+const PG_POOL = sampleAfter('### A pg pool').replace(/Pool\(.*\)/, 'Pool(config)');
 const MYSQL_POOL = "import mysql from 'mysql2/promise'; export const pool = mysql.createPool(config);";
+const POSTGRES_JS = "import postgres from 'postgres'; export const sql = postgres(config);";
 const END_POOL = 'export const close = () => pool.end();';
 
 const prisma = (adapter: string, module: string) => `
@@ -55,6 +56,7 @@ const DRIZZLE_SCHEMA = sampleAfter('For Drizzle');
 export const STACKS: Readonly<Record<SqlDialect, Readonly<Record<string, string>>>> = {
   postgres: {
     pg: PG_POOL + END_POOL,
+    'postgres.js': `${POSTGRES_JS} export const close = () => sql.end();`,
     Prisma: prisma('PrismaPg', 'adapter-pg'),
     Drizzle: PG_POOL + drizzle('node-postgres', DRIZZLE_SCHEMA),
     TypeORM: typeorm('postgres'),
@@ -105,6 +107,8 @@ export class StackProject {
           join(directory, 'fence.ts'),
           sampleAfter(`### ${name}\n`).replace("'postgres'", `'${dialect}'`),
         );
+        // Prisma brings postgres.js 3 with it, and version 4 is a development dependency.
+        if (name === 'postgres.js') symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'));
         if (name === 'Prisma')
           generatePrismaClient(directory, dialect === 'postgres' ? 'postgresql' : dialect);
       }

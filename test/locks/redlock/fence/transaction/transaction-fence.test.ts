@@ -56,9 +56,9 @@ beforeEach(() => db.exec('DELETE FROM tidelock_fences; DELETE FROM ledger'));
 afterAll(() => db.close());
 
 describe('a holder that loses its lock before any database call', () => {
-  it('leaves correct data with the fence', async () => {
-    expect(await tryEveryPause({ select }, glue as Glue, 'fence')).toEqual({
-      pauses: 14,
+  it.each(['fence', 'one call'] as const)('leaves correct data: %s', async (protection) => {
+    expect(await tryEveryPause({ select }, glue as Glue, protection)).toEqual({
+      pauses: 16,
       rejected: 6,
       damaged: 0,
     });
@@ -229,7 +229,7 @@ describe('enter', () => {
 });
 
 describe('a transaction', () => {
-  it('costs two statements for each name, and passes on its options and its result', async () => {
+  it('costs two statements for each name and one before the commit, and passes on its options and its result', async () => {
     const query = vi.fn(glue.query);
     const transaction = vi.fn((work: (tx: Transaction) => Promise<unknown>, _?: string) =>
       db.transaction(work),
@@ -244,7 +244,7 @@ describe('a transaction', () => {
       return 7;
     }, 'serializable');
     expectTypeOf(result).toBeNumber();
-    expect([result, query.mock.calls.length, transaction.mock.lastCall?.[1]]).toEqual([7, 4, 'serializable']);
+    expect([result, query.mock.calls.length, transaction.mock.lastCall?.[1]]).toEqual([7, 5, 'serializable']);
   });
 
   it("rolls back and rethrows the callback's error, and leaves the entry valid", async () => {
@@ -262,6 +262,41 @@ describe('a transaction', () => {
     const work = vi.fn();
     await expect(entry.transaction(work)).rejects.toMatchObject({ name: 'StaleToken', resource: name });
     expect(work).not.toHaveBeenCalled();
+  });
+
+  it("doesn't resolve if the callback has caught an error that aborted it", async () => {
+    const entry = await fence.enter(await createLocks().acquire('a'));
+    const conflict = (tx: Transaction) => tx.query('INSERT INTO wallets VALUES (1, 0)');
+    await expect(
+      entry.transaction((tx) => write(tx).then(() => conflict(tx).catch(() => {}))),
+    ).rejects.toMatchObject({
+      message: expect.stringContaining('even if your callback catches the error'),
+      code: '25P02',
+    });
+    await entry.transaction(async (tx) => {
+      await write(tx);
+      await tx.query('SAVEPOINT s');
+      await conflict(tx).catch(() => tx.query('ROLLBACK TO s'));
+    });
+    expect(await countWrites()).toBe(1);
+  });
+
+  it("explains a tenant's schema that hides its row, and works with either fix", async () => {
+    await db.exec(
+      'CREATE SCHEMA tenant; CREATE TABLE tenant.tidelock_fences (LIKE tidelock_fences INCLUDING ALL)',
+    );
+    const selectTenant = (tx: Transaction) => tx.query('SET LOCAL search_path = tenant, public');
+    const transaction: Options['transaction'] = (work) =>
+      db.transaction((tx) => selectTenant(tx).then(() => work(tx)));
+    const locks = createLocks();
+    const call = (changes: Partial<Options>) =>
+      transactionFence({ ...glue, ...changes }).using(locks, 'a', (entry) =>
+        entry.transaction((tx) => selectTenant(tx).then(() => write(tx))),
+      );
+    await expect(call({ transaction })).rejects.toThrow("selects a tenant's schema or role");
+    await call({ transaction, table: 'public.tidelock_fences' });
+    await call({});
+    expect(await countWrites()).toBe(2);
   });
 
   it('is rejected after its row has been pruned', async () => {

@@ -1,0 +1,122 @@
+/** Runs one transaction behind the fence's check, and finds out whether it has committed. */
+import { isError } from '../../../../base/error.ts';
+import { isKnownLost } from '../diagnosis.ts';
+import { StaleToken } from '../fence.ts';
+import { createStaleToken, type Holder } from './holder.ts';
+import { createHiddenMarkError, type MarkTable } from './mark-table.ts';
+import type { Mark, MarkBatch } from './mark-writer.ts';
+import { andThen, isThenable, type MaybeAsync } from './maybe-async.ts';
+import { createTransactionError, type RunTransaction } from './setup-check.ts';
+import type { FailedTransaction, TransactionResult } from './transaction-log.ts';
+
+interface Entered<Tx> {
+  readonly table: MarkTable<Tx>;
+  readonly holder: Holder;
+  readonly batches: readonly MarkBatch[];
+}
+
+type Phase<T> =
+  | { readonly kind: 'running' }
+  | { readonly kind: 'rejected'; readonly mark: Mark }
+  /** The callback has returned, but the transaction can't commit. */
+  | { readonly kind: 'aborted'; readonly error: unknown }
+  | { readonly kind: 'committing'; readonly value: T };
+
+export class FencedTransaction<Tx, T> {
+  readonly #entered: Entered<Tx>;
+  readonly #work: (tx: Tx) => MaybeAsync<T>;
+  /** The user's `transaction` function may retry, which resets the phase. */
+  #phase: Phase<T> = { kind: 'running' };
+  #hasTriedToCommit = false;
+
+  constructor(entered: Entered<Tx>, work: (tx: Tx) => MaybeAsync<T>) {
+    this.#entered = entered;
+    this.#work = work;
+  }
+
+  get isRunning(): boolean {
+    return this.#phase.kind === 'running';
+  }
+
+  /** Never rejects. */
+  async run(transaction: RunTransaction<Tx>): Promise<TransactionResult<T>> {
+    try {
+      await transaction((tx) => this.#checkAndWork(tx));
+    } catch (error) {
+      return this.#explainFailure(error);
+    }
+    const phase = this.#phase;
+    if (phase.kind === 'committing') return { kind: 'committed', value: phase.value };
+    const error = createTransactionError();
+    return phase.kind === 'rejected' ? this.#explainFailure(error) : { kind: 'unknown', error };
+  }
+
+  #checkAndWork(tx: Tx): MaybeAsync<void> {
+    this.#phase = { kind: 'running' };
+    return andThen(this.#findReplacedMark(tx), (mark) => {
+      if (mark === undefined) return andThen(this.#work(tx), (value) => this.#prepareCommit(tx, value));
+      this.#phase = { kind: 'rejected', mark };
+      throw createStaleToken(this.#entered.holder, mark.resource);
+    });
+  }
+
+  /** Locks the rows in the order of their resources, so that two transactions can't deadlock on them. */
+  #findReplacedMark(tx: Tx): MaybeAsync<Mark | undefined> {
+    const { table, batches } = this.#entered;
+    let replaced: MaybeAsync<Mark | undefined>;
+    for (const batch of batches)
+      replaced = andThen<Mark | undefined, Mark | undefined>(
+        replaced,
+        (found) => found ?? table.lock(batch, tx),
+      );
+    return replaced;
+  }
+
+  #prepareCommit(tx: Tx, value: T): MaybeAsync<void> {
+    const commit = () => {
+      this.#phase = { kind: 'committing', value };
+      this.#hasTriedToCommit = true;
+    };
+    const check = this.#entered.table.assertCanCommit(tx);
+    if (!isThenable(check)) return commit();
+    return Promise.resolve(check).then(commit, (error: unknown) => {
+      this.#phase = { kind: 'aborted', error };
+      // postgres.js recognises the driver's error, and throws the one that the callback has caught instead.
+      throw error;
+    });
+  }
+
+  async #explainFailure(thrown: unknown): Promise<FailedTransaction> {
+    const phase = this.#phase;
+    let error = thrown;
+    if (phase.kind === 'rejected')
+      error = await this.#explainRejection(phase.mark).catch((failure: unknown) => failure);
+    if (phase.kind === 'aborted' && phase.error === thrown) error = createAbortedError(thrown);
+    if (this.#hasTriedToCommit) return { kind: 'unknown', error };
+    return {
+      kind: phase.kind === 'rejected' && error instanceof StaleToken ? 'refused' : 'rolled-back',
+      error,
+    };
+  }
+
+  /** A replaced entry never returns. So if `query` still sees it, it was only hidden from the transaction, and starting over can't help. */
+  async #explainRejection({ resource, name, entry }: Mark): Promise<Error> {
+    const { table, holder } = this.#entered;
+    if (isKnownLost(holder)) return createStaleToken(holder, resource);
+    const stored = (await table.read([name])).get(name);
+    if (stored === entry) return createHiddenMarkError(table.name);
+    const detail = stored === undefined ? `its row in ${table.name} has been deleted` : undefined;
+    return createStaleToken(holder, resource, detail);
+  }
+}
+
+/** Keeps the driver's error code, by which applications recognise a lost connection. */
+function createAbortedError(cause: unknown): Error {
+  const error = new Error(
+    `the transaction ended before it could commit (${isError(cause) ? cause.message : cause}). PostgreSQL aborts a transaction ` +
+      'when a statement fails, even if your callback catches the error: use ON CONFLICT or a savepoint instead',
+    { cause },
+  );
+  const { code } = Object(cause);
+  return code === undefined ? error : Object.assign(error, { code });
+}

@@ -1,0 +1,90 @@
+/** Writes a holder's marks, and replaces those from another token counter. */
+import { createHash } from 'node:crypto';
+import { warnOnce } from '../../../../base/input/warning.ts';
+import type { World } from '../../../../base/world.ts';
+import { isSimulation } from '../../scheduling/async-context.ts';
+import { isKnownLost } from '../diagnosis.ts';
+import type { StoredMark } from './dialect.ts';
+import { createStaleToken, type Holder } from './holder.ts';
+import type { MarkTable } from './mark-table.ts';
+import type { PendingStatements } from './pending-statements.ts';
+
+const HOLDER_ID_LENGTH = 32;
+/**
+ * A statement that waits for one row keeps its earlier rows locked, and so blocks unrelated callers. A lock with up to this many
+ * names, such as a transfer between two accounts, avoids that with one statement for each.
+ */
+const MAX_UNBATCHED_NAMES = 4;
+
+/** A row that a holder has written. */
+export interface Mark extends StoredMark {
+  readonly resource: string;
+}
+
+/** Marks that share their statements, in the order of their resources. */
+export type MarkBatch = readonly Mark[];
+
+export class MarkWriter<Tx> {
+  readonly #table: MarkTable<Tx>;
+  readonly #pending: PendingStatements;
+  readonly #world: World;
+
+  constructor(table: MarkTable<Tx>, pending: PendingStatements, world: World) {
+    this.#table = table;
+    this.#pending = pending;
+    this.#world = world;
+  }
+
+  /** @throws StaleToken if the holder has lost its lock */
+  async write(holder: Holder): Promise<readonly MarkBatch[]> {
+    const { resources } = holder;
+    // The race explorer's replay codes contain one step for each name.
+    const isBatched = resources.length > MAX_UNBATCHED_NAMES && !isSimulation(this.#world);
+    const batches: MarkBatch[] = [];
+    for (const batch of isBatched ? [resources] : resources.map((resource) => [resource]))
+      batches.push(await this.#writeBatch(holder, batch));
+    // A later holder's mark may have been pruned.
+    if (!holder.isHeld()) throw createStaleToken(holder, resources.join(', '), 'you no longer hold the lock');
+    return batches;
+  }
+
+  /** A holder that enters again finds its own entry and keeps it, so that a reentrant call doesn't shut out its caller. */
+  async #writeBatch(holder: Holder, resources: readonly string[]): Promise<MarkBatch> {
+    const { token, value } = holder;
+    const names = resources.map(sha256);
+    const holderId = sha256(`${token} ${value}`).slice(0, HOLDER_ID_LENGTH);
+    const isForeign = ({ entry }: Mark) => !entry.startsWith(holderId);
+    const upsert = async (replaces: readonly string[]): Promise<MarkBatch> => {
+      const send = () => this.#table.write({ names, token, holderId, replaces });
+      const entries = await this.#pending.run({ holder, resources }, send);
+      return names.map((name, at) => ({ resource: resources[at]!, name, entry: entries.get(name) ?? '' }));
+    };
+    const found = await upsert([]);
+    const foreign = found.filter(isForeign);
+    if (foreign.length === 0) return found;
+
+    // If the lock is still held now, the marks that were there before can't be a later holder's.
+    if (isKnownLost(holder) || !(await holder.confirm()))
+      throw createStaleToken(holder, foreign[0]!.resource);
+    const marks = await upsert(foreign.map(({ entry }) => entry));
+    const refused = marks.find(isForeign);
+    if (refused !== undefined) throw createStaleToken(holder, refused.resource);
+    const replaced = foreign.find(({ entry }) => entry !== '');
+    if (replaced !== undefined) warnOfForeignToken(this.#table.name, replaced.resource);
+    return marks;
+  }
+}
+
+function warnOfForeignToken(table: string, resource: string): void {
+  warnOnce(
+    'TIDELOCK_FENCE',
+    `The fence has replaced a token in ${table} that came from another Redis or lock prefix. That is expected in a failover, and after you copy ` +
+      "a database or move your locks. If both are still in use, their locks don't exclude each other, and transactions will often " +
+      'fail with StaleToken: give all processes the same Redis and prefix.',
+    `The first such lock was ${resource}.`,
+  );
+}
+
+function sha256(text: string): string {
+  return createHash('sha256').update(text).digest('hex');
+}

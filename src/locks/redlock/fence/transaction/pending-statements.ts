@@ -1,0 +1,106 @@
+/**
+ * Limits the damage when the database blocks `enter`, usually because an earlier holder is stuck in its transaction. A statement
+ * can't be cancelled through the user's `query` function, so it keeps its connection after its caller has given up. Later callers
+ * for that name therefore wait in this process, instead of taking one more connection each.
+ *
+ * Callers poll their lock instead of listening to its signal, because a signal makes a lock send requests in the background.
+ */
+import { warnOnce } from '../../../../base/input/warning.ts';
+import { isCloudflareWorker } from '../../../../base/platform/runtime.ts';
+import type { World } from '../../../../base/world.ts';
+import { isSimulation } from '../../scheduling/async-context.ts';
+import { sleep } from '../../scheduling/sleep.ts';
+import { createStaleToken, type Holder } from './holder.ts';
+import { isThenable, type MaybeAsync } from './maybe-async.ts';
+
+const POLL_INTERVAL_MS = 250;
+/** Counted in polls, so that a pause of this process isn't blamed on the database. */
+const POLLS_BEFORE_WARNING = 8;
+/** With a limit of one, a single dead connection would block its name until the driver noticed. */
+const MAX_ABANDONED_PER_NAME = 2;
+
+interface Statement {
+  readonly holder: Holder;
+  /** The resources whose rows it may have to wait for. */
+  readonly resources: readonly string[];
+}
+
+export class PendingStatements {
+  readonly #world: World;
+  readonly #byResource = new Map<string, Set<Statement>>();
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  /** Calls `send`, and waits for its result. @throws StaleToken if the lock's signal aborts first */
+  async run<T>(statement: Statement, send: () => MaybeAsync<T>): Promise<T> {
+    // The race explorer holds statements back on purpose, and timers would change its schedules.
+    if (isSimulation(this.#world)) return send();
+    while (statement.resources.some((resource) => this.#isBlocked(resource))) {
+      await sleep(this.#world, POLL_INTERVAL_MS);
+      if (hasGivenUp(statement.holder)) throw createGivenUpError(statement.holder);
+    }
+    const reply = send();
+    return isThenable(reply) ? this.#watch(statement, reply) : reply;
+  }
+
+  #isBlocked(resource: string): boolean {
+    const pending = [...(this.#byResource.get(resource) ?? [])];
+    return pending.filter(({ holder }) => !holder.isHeld()).length >= MAX_ABANDONED_PER_NAME;
+  }
+
+  #watch<T>(statement: Statement, reply: PromiseLike<T>): Promise<T> {
+    const { holder } = statement;
+    this.#add(statement);
+    return new Promise((resolve, reject) => {
+      let polls = 0;
+      const poll = () => {
+        if (++polls === POLLS_BEFORE_WARNING) warnOfBlockedEnter(holder);
+        const isAbandoned = hasGivenUp(holder);
+        if (isAbandoned) reject(createGivenUpError(holder));
+        if (!isAbandoned || polls < POLLS_BEFORE_WARNING)
+          timer = this.#world.setTimer(poll, POLL_INTERVAL_MS);
+      };
+      let timer = this.#world.setTimer(poll, POLL_INTERVAL_MS);
+      reply.then(resolve, reject).then(() => {
+        timer.cancel();
+        this.#remove(statement);
+      });
+    });
+  }
+
+  #add(statement: Statement): void {
+    // On Workers, a connection closes with its request, and the statement's promise then never settles.
+    if (isCloudflareWorker()) return;
+    for (const resource of statement.resources)
+      this.#byResource.set(resource, (this.#byResource.get(resource) ?? new Set<Statement>()).add(statement));
+  }
+
+  #remove(statement: Statement): void {
+    for (const resource of statement.resources) {
+      const pending = this.#byResource.get(resource);
+      pending?.delete(statement);
+      if (pending?.size === 0) this.#byResource.delete(resource);
+    }
+  }
+}
+
+function hasGivenUp(holder: Holder): boolean {
+  return holder.isAborted?.() ?? !holder.isHeld();
+}
+
+function createGivenUpError(holder: Holder): Error {
+  const detail = 'the lock was lost or given up while enter was waiting for the database';
+  return createStaleToken(holder, holder.resources.join(', '), detail);
+}
+
+function warnOfBlockedEnter({ resources }: Holder): void {
+  warnOnce(
+    'TIDELOCK_FENCE',
+    `The fence has waited ${(POLLS_BEFORE_WARNING * POLL_INTERVAL_MS) / 1_000} s for the database to let a holder enter. Redis is not the cause: ` +
+      "an earlier holder's transaction may still be open, or your connection pool may be exhausted. " +
+      'Keep slow work outside transactions, and let the database end idle ones.',
+    `The first such lock was ${resources.join(', ')}.`,
+  );
+}

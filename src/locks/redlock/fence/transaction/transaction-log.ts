@@ -1,0 +1,88 @@
+/** Records how the transactions of one callback of `fence.using` end, including those of the fenced calls that it makes. */
+import { Scopes } from '../../scheduling/scopes.ts';
+
+export interface FailedTransaction {
+  /** A refused transaction never ran its callback. An unknown one failed when it may already have committed. */
+  readonly kind: 'refused' | 'rolled-back' | 'unknown';
+  readonly error: unknown;
+}
+
+export type TransactionResult<T> = { readonly kind: 'committed'; readonly value: T } | FailedTransaction;
+
+const runningCallbacks = new Scopes<TransactionLog>();
+
+export class TransactionLog {
+  readonly #assertMayStart: () => void;
+  readonly #open = new Set<Promise<unknown>>();
+  readonly #results = new Set<TransactionResult<unknown>['kind']>();
+  #failure: FailedTransaction | undefined;
+  #hasCallbackFinished = false;
+
+  constructor(assertMayStart: () => void) {
+    this.#assertMayStart = assertMayStart;
+  }
+
+  /** Runs a transaction, and records it for each callback that it is inside of. `owner` is the log of the call that created its entry. */
+  static async record<T>(start: () => Promise<TransactionResult<T>>, owner?: TransactionLog): Promise<T> {
+    const logs = new Set(runningCallbacks.enclosing());
+    if (owner !== undefined) {
+      if (owner.#hasCallbackFinished)
+        throw new RangeError(
+          "this entry's callback has finished: await entry.transaction() inside the callback of fence.using",
+        );
+      logs.add(owner);
+    }
+    for (const log of logs) log.#admit();
+    const pending = start();
+    for (const log of logs) log.#open.add(pending);
+    const result = await pending;
+    for (const log of logs) {
+      log.#open.delete(pending);
+      log.#results.add(result.kind);
+    }
+    if (owner !== undefined) owner.#updateFailure(result);
+    if (result.kind !== 'committed') throw result.error;
+    return result.value;
+  }
+
+  get hasCommitted(): boolean {
+    return this.#results.has('committed');
+  }
+
+  /** Whether a transaction is still open, or has failed in its commit. */
+  get isUncertain(): boolean {
+    return this.#open.size > 0 || this.#results.has('unknown');
+  }
+
+  /** A transaction that makes the call fail, even if the callback returns. */
+  get failure(): FailedTransaction | undefined {
+    return this.#failure;
+  }
+
+  /** Runs the callback, and then waits for the transactions that it has left open. */
+  async run<T>(callback: () => T | PromiseLike<T>): Promise<T> {
+    try {
+      return await runningCallbacks.run(this, async () => callback());
+    } finally {
+      this.#hasCallbackFinished = true;
+      await Promise.all(this.#open);
+    }
+  }
+
+  #admit(): void {
+    try {
+      this.#assertMayStart();
+    } catch (error) {
+      this.#updateFailure({ kind: 'refused', error });
+      throw error;
+    }
+  }
+
+  /** A running callback may handle a rollback, or repeat a failed commit. But it can't recover from a refusal. */
+  #updateFailure(result: TransactionResult<unknown>): void {
+    if (this.#failure?.kind === 'refused') return;
+    if (result.kind === 'committed') {
+      if (!this.#hasCallbackFinished) this.#failure = undefined;
+    } else if (result.kind !== 'rolled-back' || this.#hasCallbackFinished) this.#failure = result;
+  }
+}
