@@ -126,6 +126,17 @@ export interface Instance {
    */
   leaveReplica?(nowMs: number): void;
   /**
+   * If a Sentinel client has moved to another master since the last call with this `scope`, runs a script on the master
+   * that it has left. Otherwise it sends nothing.
+   * @internal
+   */
+  evaluateOnFormerMaster?(
+    script: Script,
+    keys: readonly string[],
+    args: readonly string[],
+    context: { readonly scope: string; readonly world: World },
+  ): Promise<void>;
+  /**
    * Returns how long the client keeps a command waiting while it is disconnected, if the user has configured it to fail
    * fast: 0 without an offline queue. Returns `undefined` for a client with default options.
    * @internal

@@ -85,14 +85,23 @@ class ServerProbe {
 }
 
 /** An error reply, such as LOADING, counts as a failure. The user's client reports the errors of the outage. */
-async function answersPing(open: OpenConnection, world: World): Promise<boolean> {
+function answersPing(open: OpenConnection, world: World): Promise<boolean> {
+  return sendOnNewConnection(open, ['PING'], world).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** Opens a connection for one command, and closes it after the reply or a timeout. */
+export async function sendOnNewConnection(
+  open: OpenConnection,
+  command: string[],
+  world: World,
+): Promise<void> {
   const closing = new AbortController();
   const timer = world.setTimer(() => closing.abort(), PROBE_TIMEOUT_MS);
   try {
-    await (await open(closing.signal)).send(['PING']);
-    return true;
-  } catch {
-    return false;
+    await (await open(closing.signal)).send(command);
   } finally {
     timer.cancel();
     closing.abort();

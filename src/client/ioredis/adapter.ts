@@ -3,15 +3,17 @@
  * including Sentinel and Cluster, iovalkey, and any other object with the same `eval` and `evalsha` methods.
  */
 
+import { createEvaluateOnFormerMaster, type Master } from '../former-master.ts';
 import type { Instance } from '../instance.ts';
 import { subscriptionMethodsOf } from '../subscriber.ts';
 import { rejectCallbackClient } from '../transport/callback-client.ts';
 import { hasMethod } from '../transport/has-method.ts';
 import { createEvaluate } from '../transport/sender.ts';
 import { findBoundClient } from '../transport/wrapper.ts';
+import { selectedDatabaseOf, serverAddressOf } from './internals.ts';
 import { isClosed, OfflineRequests, watchOf } from './outage.ts';
 import { type SingleClient, singleServerMethodsOf } from './single-server.ts';
-import { clusterSubscriptionSource, type IoredisCluster } from './subscription.ts';
+import { clusterSubscriptionSource, type IoredisCluster, openProbeConnection } from './subscription.ts';
 import { ioredisTransport } from './transport.ts';
 
 /** A client with the `eval` and `evalsha` methods of ioredis, such as ioredis itself or iovalkey. */
@@ -30,6 +32,7 @@ interface IoredisOptions {
   readonly path?: string;
   readonly name?: string | null;
   readonly sentinels?: readonly SentinelAddress[] | null;
+  readonly enableTLSForSentinelMode?: boolean;
   readonly Connector?: unknown;
   readonly enableOfflineQueue?: boolean;
   readonly commandTimeout?: number;
@@ -54,6 +57,25 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
     maxQueueMs: () => maxQueueMsOf(watched.options),
     isClosed: () => isClosed(watched),
     ...(client.isCluster === true ? clusterMethodsOf(client) : singleServerMethodsOf(client, address)),
+    ...(sentinelGroupOf(watched) !== undefined && {
+      evaluateOnFormerMaster: createEvaluateOnFormerMaster(
+        watchOf(client),
+        ioredisTransport(client),
+        async () => findMaster(watched),
+      ),
+    }),
+  };
+}
+
+function findMaster(client: IoredisClient): Master | undefined {
+  const [address, db] = [serverAddressOf(client), selectedDatabaseOf(client)];
+  if (address === undefined || db === undefined) return undefined;
+  // A Sentinel client ignores `path`, and by default also `tls`.
+  const tls = client.options?.enableTLSForSentinelMode !== true && { tls: null };
+  const overrides = { ...address, ...tls, db, sentinels: null, path: null };
+  return {
+    address: `${address.host}:${address.port}`,
+    open: (signal) => openProbeConnection(client, signal, overrides),
   };
 }
 

@@ -13,7 +13,13 @@ interface Internals {
   readonly condition?: { readonly select?: unknown } | null;
   readonly manuallyClosing?: unknown;
   reconnectTimeout?: unknown;
-  readonly stream?: { readonly errored?: unknown };
+  readonly stream?: {
+    readonly errored?: unknown;
+    readonly remoteAddress?: string;
+    readonly remotePort?: number;
+    /** The host name that Node has resolved, if it wasn't given an IP address. */
+    readonly _host?: string | null;
+  };
 }
 
 type EvalshaMethod = (this: object, sha1: string, keyCount: number) => unknown;
@@ -174,4 +180,16 @@ function isTimer(value: unknown): value is NodeJS.Timeout {
  */
 export function socketOf(client: object): Internals['stream'] {
   return internalsOf(client).stream;
+}
+
+/**
+ * Returns the address of a client's server, by name if it has one, because TLS verifies that. Without `stream`, a Sentinel
+ * client can't pause the master that it has left.
+ */
+export function serverAddressOf(
+  client: object,
+): { readonly host: string; readonly port: number } | undefined {
+  const socket = socketOf(client);
+  const [host, port] = [socket?._host ?? socket?.remoteAddress, socket?.remotePort];
+  return host === undefined || port === undefined ? undefined : { host, port };
 }

@@ -104,15 +104,20 @@ export function clusterSubscriptionSource(cluster: IoredisCluster): Subscription
 export async function openProbeConnection(
   client: DuplicableClient,
   signal: AbortSignal,
+  overrides?: object,
 ): Promise<ProbeConnection> {
-  const connection = duplicateUntilAborted(client, signal);
+  const connection = duplicateUntilAborted(client, signal, overrides);
   connection.on('error', () => {});
   await connection.connect();
   return { send: (args) => connection.call(...args), isOpen: () => connection.status !== 'end' };
 }
 
-function duplicateUntilAborted(client: DuplicableClient, signal: AbortSignal): SubscribingClient {
-  const connection = client.duplicate(DUPLICATE_CLIENT_OPTIONS);
+function duplicateUntilAborted(
+  client: DuplicableClient,
+  signal: AbortSignal,
+  overrides?: object,
+): SubscribingClient {
+  const connection = client.duplicate({ ...DUPLICATE_CLIENT_OPTIONS, ...overrides });
   closeOnAbort(signal, () => {
     // Disconnecting a connection that has already ended would start a timer that keeps the process alive for 2 s.
     if (connection.status !== 'end') connection.disconnect();

@@ -5,6 +5,7 @@
 
 import { createServerQueries, fetchInfo, fetchRunIdIfFsyncAlways } from '../appendfsync.ts';
 import { guardDirectCommands, type Send } from '../direct-command.ts';
+import { createEvaluateOnFormerMaster } from '../former-master.ts';
 import type { Instance } from '../instance.ts';
 import { fetchServerKey, fetchServerKeys } from '../server-key.ts';
 import { createChannelPrefixer, subscriptionMethodsOf } from '../subscriber.ts';
@@ -179,7 +180,13 @@ function sentinelInstance(sentinel: NodeRedisClient, name: string, unwritten: Un
   const transport = withdrawableTransport(sentinel, unwritten);
   const evaluate = createEvaluate(transport);
   if (!lendsClients(sentinel)) return { name, evaluate, weakness: 'hidden-reconnects' };
-  return { name, evaluate, ...borrowingMethodsOf(sentinel, transport) };
+  const evaluateOnFormerMaster = createEvaluateOnFormerMaster(watchOf(sentinel), transport, () =>
+    withSingleClient(sentinel, async (client: PlainClient) => ({
+      address: addressOf(client) ?? name,
+      open: (signal: AbortSignal) => openProbeConnection(client, signal),
+    })),
+  );
+  return { name, evaluate, evaluateOnFormerMaster, ...borrowingMethodsOf(sentinel, transport) };
 }
 
 function clusterInstance(cluster: Cluster, name: string, unwritten: UnwrittenRequests): Instance {

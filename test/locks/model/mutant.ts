@@ -131,6 +131,12 @@ export const AUDITED_MUTANTS: readonly AuditedMutant[] = [
     breaks: 'one holder',
   },
   {
+    name: 'no pause on the master that a holder has left',
+    subject: { scripts: editScripts(['now_ms() + ARGV[3]', '0', 'retire']) },
+    scenario: scenarioOf('replica, a holder follows Sentinel', 'quick'),
+    breaks: 'one holder',
+  },
+  {
     name: 'no drift allowance',
     subject: { safeguards: { drift: false } },
     scenario: scenarioOf('one server, clocks', 'small'),

@@ -157,7 +157,8 @@ class Recorder implements Observer {
 
   onServer(run: Run, client: number, server: number, request: Request, reply: string | number): void {
     const args = request.kind === 'script' ? [request.script.name, ...request.call.args] : [request.kind];
-    const to = `i${server + 1}${run.link(client, server).to === 'old' ? ' (old master)' : ''}`;
+    const isOld = run.link(client, server).to === 'old' || 'isForOldMaster' in request;
+    const to = `i${server + 1}${isOld ? ' (old master)' : ''}`;
     this.messages.push(
       `${run.state.nowMs} c${client + 1} → ${to}: ${args.map((arg) => arg.slice(0, 40)).join(' ')} ⇒ ${reply}`,
     );

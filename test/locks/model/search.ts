@@ -338,6 +338,7 @@ export function start(
         channels: [],
         hasAnswered: false,
         hasChecked: false,
+        hasFollowed: false,
         awayAtMs: undefined,
       })),
     ),

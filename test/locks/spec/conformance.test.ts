@@ -13,6 +13,7 @@ const REPLIES = {
   extend: 'extended lost contested unchecked',
   check: 'checked needs-facts',
   inspect: 'voting amnesiac quarantined unrecovered',
+  retire: 'retired unchanged',
   admit: 'admitted unchanged',
 };
 

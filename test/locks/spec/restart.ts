@@ -362,6 +362,14 @@ function remember(server: Server, now: Observation, knowsSyncing: boolean): stri
   return host.offers.info ? 'id' : 'none';
 }
 
+/** Makes a replaced master refuse new locks, unless its record is the new master's. */
+export function retire({ record, nowMs }: Server, overlapMs: number, newSince: number): Reply {
+  if (record.high === undefined || record.since === newSince) return ['unchanged'];
+  if ((record.until ?? 0) >= nowMs + overlapMs) return ['unchanged'];
+  record.until = nowMs + overlapMs;
+  return ['retired'];
+}
+
 function runIdOf({ host, client }: Server): string {
   return host.offers.info && host.offers.runId && client.restart === 'record' ? host.id : '';
 }

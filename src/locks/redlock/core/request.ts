@@ -14,7 +14,7 @@ import { hasKeyword } from './reply.ts';
 import type { ScriptName } from './script.ts';
 
 export interface Request {
-  readonly script: Exclude<ScriptName, 'check'>;
+  readonly script: Exclude<ScriptName, 'check' | 'retire'>;
   readonly keys: readonly string[];
   readonly args: readonly string[];
   /**

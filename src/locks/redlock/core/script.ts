@@ -11,6 +11,7 @@ import peek from '../../../../lua/locks/peek.lua';
 import queue from '../../../../lua/locks/queue.lua';
 import raise from '../../../../lua/locks/raise.lua';
 import release from '../../../../lua/locks/release.lua';
+import retire from '../../../../lua/locks/retire.lua';
 import scan from '../../../../lua/locks/scan.lua';
 import schedule from '../../../../lua/locks/schedule.lua';
 import share from '../../../../lua/locks/share.lua';
@@ -33,6 +34,7 @@ const LUA_SOURCES = {
   queue,
   raise,
   release,
+  retire,
   scan,
   schedule,
   share,

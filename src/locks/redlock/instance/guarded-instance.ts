@@ -21,6 +21,9 @@ export function guardInstance(instance: Instance): Instance {
     ...(evaluateOnDisk && { evaluateOnDisk: evaluateOnDisk.bind(instance) }),
     ...(info && { info: async () => info.call(instance) }),
     ...(syncedRun && { syncedRun: async () => syncedRun.call(instance) }),
+    ...(instance.evaluateOnFormerMaster && {
+      evaluateOnFormerMaster: async (...call) => instance.evaluateOnFormerMaster?.(...call),
+    }),
     ...(subscribe && {
       subscribe: async (...args): Promise<Unsubscribe> => {
         const unsubscribe = await subscribe.apply(instance, args);

@@ -156,7 +156,7 @@ export class RequestBatcher {
     this.health = new ServerHealth(instance, options);
     this.#backlog = new Backlog(world, this.health);
     this.#restartCheck = new RestartCheck(instance, {
-      script: scripts.check,
+      scripts,
       tags: options.tags,
       layoutArgs: layoutArgsOf(layout),
       restartPolicy,

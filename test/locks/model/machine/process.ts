@@ -74,6 +74,8 @@ export class RunningProcess {
   readonly #disconnectedAtMs: number[] = [];
   /** The time that each clock has failed to show. */
   readonly #hiddenMs = { wall: 0, monotonic: 0 };
+  /** The servers whose master the process has left, until it has sent that master a script. */
+  readonly #followed = new Set<number>();
   readonly #isClosed: boolean[] = [];
   readonly #onClosed: (() => void)[] = [];
   /** Each quorum object passes its own signals with its requests. A sibling's are first seen during its call. */
@@ -192,6 +194,9 @@ export class RunningProcess {
         if (input.kind === 'disconnect') this.#onDisconnect[input.server]?.();
         else for (const [server, listener] of this.#onReconnect) if (server === input.server) listener();
         break;
+      case 'follow':
+        this.#followed.add(input.server);
+        break;
       case 'close':
         this.#close(input.server);
         break;
@@ -303,6 +308,11 @@ export class RunningProcess {
           this.#onDisconnect[server] = listener;
         },
       }),
+      evaluateOnFormerMaster: async (script, keys, args) => {
+        if (!this.#followed.delete(server)) return;
+        const call = this.#internCall(keys, args.slice(0, -1));
+        await this.#send({ kind: 'script', server, script, call, isSibling: false, isForOldMaster: true });
+      },
       info,
       syncedRun: () => this.#send({ kind: 'synced-run', server }).then((id) => String(id) || undefined),
       subscribe: async (channel, onMessage) => {

@@ -43,6 +43,8 @@ export type Input =
   | { readonly kind: 'message'; readonly server: number; readonly channel: string; readonly text: string }
   /** `close` is the application's own doing. The client then rejects every request, until it reconnects. */
   | { readonly kind: 'disconnect' | 'reconnect' | 'close'; readonly server: number }
+  /** Sentinel has named another master, and the client can still reach the one that it leaves. */
+  | { readonly kind: 'follow'; readonly server: number }
   /** `wake` marks a step that the process's own timers have caused. */
   | { readonly kind: 'wake' | 'pause' }
   /** `hides` names the clocks that don't show the time for which the process was paused. */
@@ -62,6 +64,7 @@ export type Request = {
       readonly script: Script;
       readonly call: ScriptCall;
       readonly isSibling: boolean;
+      readonly isForOldMaster?: true;
     }
   | { readonly kind: 'subscribe' | 'unsubscribe'; readonly channel: string }
   | { readonly kind: 'info' | 'synced-run' | 'wait-aof' }

@@ -46,6 +46,7 @@ export function drawScenario(random: SeededRandom, name: string): Scenario {
   if (moves.has('transfer')) moves.add(pick(random, ['adopt', 'adopt long']));
   if (moves.has('start a successor') || moves.has('take over'))
     moves.add('start a successor').add('take over');
+  if (moves.has('follow')) moves.add('two masters');
   if (moves.has('crash')) moves.add('restart');
   const deployment = drawDeployment(random);
   if (deployment.neighbours.length > 0)

@@ -111,6 +111,20 @@ function reset(run: Run, client: number, server: number): void {
   run.disconnect(client, server);
 }
 
+/** A Sentinel client leaves the old master, although that still works. */
+function follow(run: Run, client: number, server: number): void {
+  reset(run, client, server);
+  run.input(client, { kind: 'follow', server });
+  run.link(client, server).hasFollowed = true;
+}
+
+/** Other clients can leave the old master too, by a reset, but don't pause it. */
+function canFollow({ to, hasChecked }: Link, run: Run, client: number): boolean {
+  const { isCluster, rules } = run.setting;
+  const waits = ['record', 'run-id'].includes(rules[client]!.restart);
+  return to === 'old' && hasChecked && waits && !isCluster && run.client(client).status === 'running';
+}
+
 /** The application closes one Redis client of its quorum. It connects again when the link flows again. */
 function close(run: Run, client: number, server: number): void {
   run.stall(client, server, 'requests');
@@ -315,6 +329,7 @@ const FAULTS = {
       isWorking(link, run, client) && (holdOf(run, client)?.untilMs ?? 0) > run.state.nowMs + SILENCE_MS,
     restartAfterSilence,
   ),
+  follow: linkFault('follows Sentinel to the new master', 'faults', canFollow, follow),
   reset: linkFault(
     'is reset',
     'faults',

@@ -210,6 +210,7 @@ export class Run {
     const { onLoss } = this.setting;
     const isAlive = this.client(client).status !== 'killed';
     link.to = 'nothing';
+    link.hasFollowed = false;
     link.requests = isAlive && onLoss === 'resend' ? unanswered : [];
     link.replies =
       isAlive && onLoss === 'reject' ? unanswered.map((request) => replyTo(request, 'ECONNRESET', true)) : [];
@@ -228,7 +229,9 @@ export class Run {
   serve(client: number, request: Request): Reply {
     const { setting, state } = this;
     const [link, server] = [this.link(client, request.server), this.server(request.server)];
-    const role = link.to === 'old' ? 'old' : 'master';
+    if (isForOldMaster(request) && server.oldStopsAtMs === undefined)
+      return replyTo(request, 'READONLY', true);
+    const role = link.to === 'old' || isForOldMaster(request) ? 'old' : 'master';
     const process = server[role] ?? server.master;
     const allowsInfo = setting.identity !== 'witness' && setting.identity !== 'none';
     if (request.kind === 'info')
@@ -246,7 +249,7 @@ export class Run {
       link.channels = request.kind === 'subscribe' ? [...others, request.channel] : others;
       return replyTo(request, 'OK');
     }
-    this.#checkCaller(client, request);
+    if (!isForOldMaster(request)) this.#checkCaller(client, request);
     const peers = state.links.flatMap((row) => row[request.server] ?? []).filter(({ to }) => to === role);
     const channels = peers.flatMap((peer) => peer.channels);
     const { data, reply, isError, published } = setting.runner.run(
@@ -293,7 +296,8 @@ export class Run {
       status !== 'killed' &&
       neighbourOf(this.setting, other) === undefined &&
       state.output.hold !== undefined &&
-      this.link(other, server).to !== 'old';
+      this.link(other, server).to !== 'old' &&
+      !reachesOldMaster(this.link(other, server));
     if (this.state.clients.some(hasMoved)) this.breaks('holders-stay');
     if (dependsOnRecords(this.state)) this.breaks('records-survive');
   }
@@ -359,6 +363,15 @@ export class Run {
     }
     return due.length;
   }
+}
+
+function isForOldMaster(request: Request): boolean {
+  return request.kind === 'script' && request.isForOldMaster === true;
+}
+
+/** Whether nothing keeps a client from pausing the master that it has left. A client that doesn't try has no excuse. */
+function reachesOldMaster({ hasFollowed, requests }: Link): boolean {
+  return hasFollowed && !requests.some(isForOldMaster);
 }
 
 function replyTo(request: Request, value: string | number, isError = false): Reply {

@@ -78,6 +78,8 @@ export interface Link {
   hasAnswered: boolean;
   /** Whether the client has received the result of a check, and so would notice a loss. */
   hasChecked: boolean;
+  /** Whether the client has followed Sentinel to this connection, and so must pause the old master. */
+  hasFollowed: boolean;
   /** When the server came back after a restart or failover, if the client hasn't reached it since. */
   awayAtMs: number | undefined;
 }
@@ -194,6 +196,7 @@ export function keyOf({ nowMs, servers, clients, links, ledger, ids }: State): s
     channels,
     hasAnswered,
     hasChecked,
+    hasFollowed,
     awayAtMs,
   } of links.flat())
     parts.push(
@@ -205,6 +208,7 @@ export function keyOf({ nowMs, servers, clients, links, ledger, ids }: State): s
       channels,
       hasAnswered,
       hasChecked,
+      hasFollowed,
       awayAtMs,
     );
   return parts.join(';');

@@ -1,6 +1,7 @@
-/** Locks on one Redis behind sentinels: its master dies, and its replica takes over. */
+/** Locks on one Redis behind sentinels: its replica takes over, after a crash or on request. */
 import { Redis } from 'ioredis';
-import { describe, expect, it } from 'vitest';
+import { createSentinel } from 'redis';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { type Lock, LockUnavailable, Redlock, type RedlockOptions } from '../../../../src/redlock.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import {
@@ -10,6 +11,7 @@ import {
   startSentinelSetup,
 } from '../../../support/redis/redis-sentinel.ts';
 import { until } from '../../../support/until.ts';
+import { RELEASES } from '../released/index.ts';
 
 /** An election takes about two seconds, so clients retry often to find the new master soon. */
 const RETRY_EVERY_MS = 50;
@@ -61,6 +63,48 @@ function refusal(acquiring: Promise<Lock>): Promise<unknown> {
 }
 
 describe.skipIf(!oracleAvailable)('one Redis behind three sentinels (needs redis-server)', () => {
+  itBehindSentinels('pauses the old master when a holder follows SENTINEL FAILOVER', async (fixture) => {
+    const { master, sentinels } = fixture;
+    const ioredis = new Redis({
+      sentinels: [...sentinels],
+      name: MASTER_NAME,
+      failoverDetector: true,
+      db: 2,
+      keyPrefix: 'app:',
+    });
+    const nodeRedis = createSentinel({
+      name: MASTER_NAME,
+      sentinelRootNodes: [...sentinels],
+      nodeClientOptions: { database: 2 },
+    });
+    const staying = new Redis({ port: master.port, db: 2 });
+    for (const client of [ioredis, staying]) onTestFinished(() => client.disconnect());
+    for (const client of [ioredis, staying]) client.on('error', () => {});
+    await nodeRedis.on('error', () => {}).connect();
+    onTestFinished(() => nodeRedis.destroy());
+    const held = await Promise.all(
+      [ioredis, nodeRedis].map((client) => new Redlock([client]).acquire('job', { ttlMs: 60_000 })),
+    );
+    await new Redlock([ioredis], { prefix: 'cheap:', restart: 'nothing' }).using('job', () => {});
+    // Sentinel would demote the old master after about 10 s, which a slow machine may need for this test.
+    await master.call('ACL', 'SETUSER', 'default', '-slaveof', '-replicaof');
+    await until('the failover to start', async () =>
+      (await askSentinel(sentinels[0]!.port, 'SENTINEL', 'FAILOVER', MASTER_NAME)).includes('OK'),
+    );
+    for (const prefix of ['app:lock:', 'lock:']) {
+      await until(
+        `a pause for ${prefix}`,
+        async () => (await staying.hexists(`${prefix}record`, 'until')) === 1,
+      );
+      // The lock expires on the old master, because its holder only renews it on the new one.
+      await staying.del(`${prefix}{job}`);
+      for (const Rival of [Redlock, RELEASES['0.11.0'].Redlock, RELEASES['0.12.0'].Redlock])
+        await expect(new Rival([staying], { prefix }).tryAcquire('job')).rejects.toThrow('grace period');
+    }
+    expect(await staying.hexists('app:cheap:record', 'until')).toBe(0);
+    for (const lock of held) expect((await lock.release()).wasHeld).toBe(true);
+  });
+
   itBehindSentinels('keeps a replicated lock and its fencing token across a failover', async (fixture) => {
     // Without this option, a client waits for a grace period after the failover, as in the next test.
     const trusting: RedlockOptions = { restart: 'disk' };

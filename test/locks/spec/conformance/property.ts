@@ -9,7 +9,16 @@ import { Draw } from './draw.ts';
 import { admission, type DrawnRequest, REQUESTS } from './request.ts';
 import { type Implementation, Session } from './session.ts';
 
-const EVENTS = ['time', 'check', 'restart', 'reload', 'failback', 'other version', 'operator'] as const;
+const EVENTS = [
+  'time',
+  'check',
+  'retire',
+  'restart',
+  'reload',
+  'failback',
+  'other version',
+  'operator',
+] as const;
 type Kind = keyof typeof REQUESTS | (typeof EVENTS)[number];
 const KINDS = [...Object.keys(REQUESTS), ...EVENTS] as readonly Kind[];
 
@@ -85,6 +94,8 @@ class Walk {
     const client = draw.chance(0.75) ? this.#usualClient : draw.client(session.host);
     if (draw.chance(0.2)) session.host = { ...session.host, listeners: draw.listeners() };
     if (kind === 'check') await session.check(client, drawKnowledge(draw, session.host));
+    else if (kind === 'retire')
+      await session.retire(client, draw.pick([300, 15_000]), draw.near([session.state.record.since ?? 0]));
     else if (kind === 'time') this.#pass(draw.waitMs());
     else if (kind === 'restart' || kind === 'reload') this.#restart(draw, kind === 'reload');
     else if (kind === 'failback') session.host = { ...draw.process(session.host), id: session.host.id };

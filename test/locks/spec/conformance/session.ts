@@ -7,7 +7,7 @@ import { parseAnswers } from '../../../../src/locks/redlock/core/reply.ts';
 import type { Scripts } from '../../../../src/locks/redlock/core/script.ts';
 import { RequestMerger } from '../../../../src/locks/redlock/instance/request-merger.ts';
 import type { Entry, Host as ScriptHost, ScriptOutcome } from '../../model/machine/server.ts';
-import { check, type Knowledge } from '../restart.ts';
+import { check, type Knowledge, retire } from '../restart.ts';
 import { type Client, type Host, type Reply, run, type State } from '../state.ts';
 import { encodeKnowledge } from './check.ts';
 import {
@@ -39,6 +39,8 @@ export interface Implementation {
 
 type Apply = DrawnRequest['apply'];
 
+const parseWords = (reply: unknown) => [String(reply).split(' ')];
+
 export class Session {
   state: State;
   host: Host;
@@ -58,8 +60,18 @@ export class Session {
   async check(client: Client, knowledge: Knowledge): Promise<void> {
     const keys = [RECORD, `${RECORD}:${client.restart === 'record' ? 'memory' : 'tokens'}`];
     const args = ['', 'prefixed', ...encodeKnowledge(knowledge, client, this.host, ++this.#variant)];
-    const parse = (reply: unknown) => [String(reply).split(' ')];
-    await this.#compare('check', client, { keys, args }, [(server) => check(server, knowledge)], parse);
+    await this.#compare('check', client, { keys, args }, [(server) => check(server, knowledge)], parseWords);
+  }
+
+  async retire(client: Client, overlapMs: number, newSince: number): Promise<void> {
+    const call = { keys: [RECORD], args: ['', 'prefixed', String(overlapMs), String(newSince)] };
+    await this.#compare(
+      'retire',
+      client,
+      call,
+      [(server) => retire(server, overlapMs, newSince)],
+      parseWords,
+    );
   }
 
   /** Sends requests for one script as a batch, which must have the effect of running them one at a time in some order. */

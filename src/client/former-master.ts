@@ -1,0 +1,39 @@
+/** Reaches the master that a Sentinel client has left, which other clients may still be using (see lua/locks/retire.lua). */
+import type { ConnectionWatch } from './connection-watch.ts';
+import type { Instance } from './instance.ts';
+import { fetchServerKeys } from './server-key.ts';
+import { type OpenConnection, sendOnNewConnection } from './server-probe.ts';
+import type { Transport } from './transport/sender.ts';
+
+export interface Master {
+  readonly address: string;
+  /** Connects to this server, even after the client has left it. */
+  readonly open: OpenConnection;
+}
+
+/** The master at the last call of each scope. All Redlock objects on a client share it, so a failover costs one connection. */
+const mastersByWatch = new WeakMap<ConnectionWatch, Map<string, Master>>();
+
+/** @param findMaster returns the master that the client is connected to, if any */
+export function createEvaluateOnFormerMaster(
+  watch: ConnectionWatch,
+  transport: Transport,
+  findMaster: () => Promise<Master | undefined>,
+): NonNullable<Instance['evaluateOnFormerMaster']> {
+  const masters = mastersByWatch.get(watch) ?? new Map<string, Master>();
+  mastersByWatch.set(watch, masters);
+  return async ({ source }, keys, args, { scope, world }) => {
+    const current = await findMaster();
+    if (current === undefined) return;
+    const former = masters.get(scope);
+    masters.set(scope, current);
+    if (former === undefined || former.address === current.address) return;
+    // The new connection bypasses the client's key prefix and its wrapper.
+    const serverKeys = await fetchServerKeys(transport, keys);
+    await sendOnNewConnection(
+      former.open,
+      ['EVAL', source, String(keys.length), ...serverKeys, ...args],
+      world,
+    );
+  };
+}
