@@ -1,7 +1,7 @@
 /** Applications log whatever tidelock gives them, so no public object or error may print a password or another caller's data. */
 
 import { createRequire } from 'node:module';
-import { inspect } from 'node:util';
+import { format, inspect } from 'node:util';
 import { PGlite, type Transaction } from '@electric-sql/pglite';
 import { Redis as Upstash } from '@upstash/redis';
 import { Redis } from 'ioredis';
@@ -59,6 +59,34 @@ function findLeaks(objects: Readonly<Record<string, unknown>>): readonly string[
         return [`${name}: ${logger} throws`];
       }
     }),
+  );
+}
+
+/** These follow every data property, enumerable or not, and the first ignores custom inspectors. */
+const DEBUG_PRINTERS: typeof LOGGERS = {
+  'console.dir': (value) => inspect(value, { depth: null, showHidden: true, customInspect: false }),
+  '%o': (value) => format('%o', value),
+};
+
+/** Like Jest's formatter, this calls enumerable getters, but doesn't look inside promises. */
+function listEnumerableStrings(value: unknown, seen = new Set<unknown>()): readonly string[] {
+  if (typeof value === 'string') return [value];
+  if (typeof value !== 'object' || value === null || value instanceof Promise || seen.has(value)) return [];
+  seen.add(value);
+  const copy = value instanceof Set || value instanceof Map ? [...value] : { ...value };
+  return Reflect.ownKeys(copy).flatMap((key) => listEnumerableStrings(Reflect.get(copy, key), seen));
+}
+
+const TEST_PRINTERS: typeof LOGGERS = { 'a test runner': (value) => listEnumerableStrings(value).join() };
+
+function findPasswords(
+  objects: Readonly<Record<string, unknown>>,
+  printers: typeof LOGGERS,
+): readonly string[] {
+  return Object.entries(objects).flatMap(([name, value]) =>
+    Object.entries(printers).flatMap(([printer, print]) =>
+      print(value).includes(password) ? `${name}: ${printer}` : [],
+    ),
   );
 }
 
@@ -149,6 +177,7 @@ describe('logging prints no password and no data of other callers', () => {
       election: locks.elect('order', () => {}),
     };
     expect(findLeaks(objects)).toEqual([]);
+    expect(findPasswords(objects, { ...DEBUG_PRINTERS, ...TEST_PRINTERS })).toEqual([]);
   });
 
   it.each(Object.entries({ ...CLIENTS, 'node-redis 3': connectNodeRedis3 }))(
@@ -174,6 +203,16 @@ describe('logging prints no password and no data of other callers', () => {
         failedBatch: await failBatch(engine, (name) => redlock.acquire([name], TTL_MS)),
       };
       expect(findLeaks(objects)).toEqual([]);
+      expect(findPasswords(objects, DEBUG_PRINTERS)).toEqual([]);
+      // Tests compare the votes with sets of clients, so those have to be enumerable.
+      const { votes, ...others } = objects;
+      expect(votes).toEqual({
+        membershipSize: 1,
+        quorumSize: 1,
+        votesFor: redlock.clients,
+        votesAgainst: new Map(),
+      });
+      expect(findPasswords(others, TEST_PRINTERS)).toEqual([]);
     },
   );
 
@@ -192,6 +231,9 @@ describe('logging prints no password and no data of other callers', () => {
     ]);
     expect(String(script)).toMatch(/WRONGPASS|NOAUTH/);
     expect(findLeaks({ lock, dropIn, fence, script })).toEqual([]);
+    expect(findPasswords({ lock, dropIn, fence, script }, { ...DEBUG_PRINTERS, ...TEST_PRINTERS })).toEqual(
+      [],
+    );
   });
 
   it('for a transaction fence', async () => {

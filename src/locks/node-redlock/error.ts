@@ -11,7 +11,7 @@ import {
 } from '../redlock/failure/advice.ts';
 import { describeVote } from '../redlock/failure/describe-vote.ts';
 import type { ReleaseVerdict } from '../redlock/failure/release-vote.ts';
-import { hideClients } from './inspect.ts';
+import { hideBehindGetter, hideVoters } from './inspect.ts';
 
 /** An ioredis client. */
 export type Client = Redis | Cluster;
@@ -64,15 +64,7 @@ export class ExecutionError extends Error {
     super(message, options);
     this.name = 'ExecutionError';
     this.attempts = attempts;
-    // Node prints an uncaught error without the placeholders of `hideClients`, but doesn't call getters. The property
-    // stays enumerable and writable, as in redlock 5.
-    let current = attempts;
-    Object.defineProperty(this, 'attempts', {
-      get: () => current,
-      set: (value: typeof attempts) => {
-        current = value;
-      },
-    });
+    hideBehindGetter(this, 'attempts', { enumerable: true });
   }
 }
 
@@ -147,8 +139,8 @@ export function statsOf(
   replies: readonly ServerVerdict[],
   resources: number,
 ): ExecutionStats {
-  const votesFor = hideClients(new Set<Client>());
-  const votesAgainst = hideClients(new Map<Client, Error>());
+  const votesFor = new Set<Client>();
+  const votesAgainst = new Map<Client, Error>();
   for (let index = 0; index < replies.length; index++) {
     const reply = replies[index]!;
     const client = clients[index]!;
@@ -156,12 +148,12 @@ export function statsOf(
     if (error !== undefined) votesAgainst.set(client, error);
     else if (reply.kind === 'granted' || reply.kind === 'released') votesFor.add(client);
   }
-  return {
+  return hideVoters({
     membershipSize: clients.length,
     quorumSize: Math.floor(clients.length / 2) + 1,
     votesFor,
     votesAgainst,
-  };
+  });
 }
 
 function errorOfVote(reply: ServerVerdict, resources: number): Error | undefined {

@@ -11,7 +11,6 @@ import {
   LockError,
   NO_QUORUM_MESSAGE,
 } from './error.ts';
-import type { INSPECT } from './inspect.ts';
 import type { FullSettings, Settings } from './settings.ts';
 
 /** A callback in the style of Node, which redlock 4 accepts besides returning a promise. */
@@ -32,14 +31,27 @@ export interface LockOwner extends EventEmitter {
   [VIEW_LOCK_KEY]?(lock: Lock): LockView;
 }
 
-/** The state of a lock that this process has acquired. */
-export interface AcquiredLockState {
-  readonly heldLock: HeldLock;
-  /** Computes `attempts`. Few callers read them, and collecting the votes takes longer than the rest of a lock. */
-  readonly computeAttempts: () => ReadonlyArray<Promise<ExecutionStats>>;
-  attempts?: ReadonlyArray<Promise<ExecutionStats>>;
+/** The state of a lock that this process has acquired. Fields that lead to the clients are private, so nothing prints them. */
+export class AcquiredLockState {
   expiration: number;
-  readonly [INSPECT]: () => string;
+  readonly #heldLock: HeldLock;
+  readonly #computeAttempts: () => Lock['attempts'];
+  #attempts: Lock['attempts'] | undefined;
+
+  constructor(heldLock: HeldLock, computeAttempts: () => Lock['attempts']) {
+    this.expiration = Math.floor(heldLock.expiresAtMs);
+    this.#heldLock = heldLock;
+    this.#computeAttempts = computeAttempts;
+  }
+
+  get heldLock(): HeldLock {
+    return this.#heldLock;
+  }
+
+  /** Computed on demand. Few callers read them, and collecting the votes takes longer than the rest of a lock. */
+  get attempts(): Lock['attempts'] {
+    return (this.#attempts ??= this.#computeAttempts());
+  }
 }
 
 /** The key of a lock's AcquiredLockState. The class has no private members, because tests use object literals as locks. */
@@ -125,9 +137,7 @@ const ATTEMPTS_DESCRIPTOR: PropertyDescriptor = {
   enumerable: true,
   configurable: true,
   get(this: Lock) {
-    const grant = this[ACQUIRED_STATE_KEY]!;
-    grant.attempts ??= grant.computeAttempts();
-    return grant.attempts;
+    return this[ACQUIRED_STATE_KEY]!.attempts;
   },
 };
 

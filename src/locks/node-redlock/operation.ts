@@ -30,8 +30,7 @@ import {
   UnconfirmedReleaseError,
 } from './error.ts';
 import { GraceWait } from './grace-wait.ts';
-import { INSPECT, inspectAsInternal } from './inspect.ts';
-import { ACQUIRED_STATE_KEY, type AcquiredLockState, Lock, type LockOwner, parseLockValue } from './lock.ts';
+import { ACQUIRED_STATE_KEY, AcquiredLockState, Lock, type LockOwner, parseLockValue } from './lock.ts';
 import type { PlainQuorum } from './plain-quorum.ts';
 import {
   type FullSettings,
@@ -359,12 +358,7 @@ export class Operation implements RetryPolicy {
       const last = statsOf(this.#quorum.clients, heldLock.verdicts, this.#sortedResources.length);
       return [...this.#failedAttempts, last].map((stats) => Promise.resolve(stats));
     };
-    const state: AcquiredLockState = {
-      heldLock,
-      computeAttempts,
-      expiration: Math.floor(heldLock.expiresAtMs),
-      [INSPECT]: inspectAsInternal,
-    };
+    const state = new AcquiredLockState(heldLock, computeAttempts);
     return new Lock(
       this.#redlock,
       this.#resources,

@@ -5,7 +5,7 @@ import { RealWorld } from '../../base/world.ts';
 import type { LockClient } from '../../client/lock/to-instance.ts';
 import { type LockView, viewHeldLock } from '../redlock/hold/lock-view.ts';
 import * as errors from './error.ts';
-import { hideClients } from './inspect.ts';
+import { hideBehindGetter, hideClients } from './inspect.ts';
 import * as locks from './lock.ts';
 import { checkDuration, Operation, UnfinishedReleases } from './operation.ts';
 import { type CallbackClient, getSharedQuorum } from './plain-quorum.ts';
@@ -79,9 +79,9 @@ export class Redlock extends EventEmitter {
     this.settings = initialSettings(settings);
     // Not a field, because the name would clash with the types of subclasses written for redlock 5.
     Object.assign(this, { servers: [...this.clients] });
-    // Every lock refers to this object, and loggers print whatever is enumerable, such as a client's password.
-    for (const key of ['servers', UNFINISHED_RELEASES_KEY])
-      Object.defineProperty(this, key, { enumerable: false });
+    // Every lock refers to this object, so printing a lock would print the clients' passwords.
+    for (const key of ['clients', 'servers', UNFINISHED_RELEASES_KEY])
+      hideBehindGetter(this, key, { enumerable: false });
   }
 
   // The overloads for redlock 4 are generic, so that a subclass can override just the signature of redlock 5.
