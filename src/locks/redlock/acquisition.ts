@@ -88,12 +88,9 @@ async function attempt(caller: Caller, kind: LockKind, lost?: RoundRunner): Prom
 /** Runs one round, and resolves when it is won or lost. */
 async function runRound(caller: Caller, kind: LockKind): Promise<RoundRunner> {
   const { context, cancellation, resources } = caller;
-  const { minValidityMs, label, awaitsSlowReplies } = caller.options;
+  const { minValidityMs, label } = caller.options;
   cancellation.throwIfCancelled();
-  const maxReplyWaitMs = replyTimeoutMs(
-    context.settings,
-    awaitsSlowReplies ? undefined : caller.remainingWaitMs(),
-  );
+  const maxReplyWaitMs = caller.remainingReplyWaitMs();
   const value = context.values.next(label);
   const runner = kind.createRound(value, { minValidityMs, cancellation, maxReplyWaitMs });
   const describe = () => ({ outcome: runner.round.phase, attempt: caller.attempts + 1, token: runner.token });

@@ -10,8 +10,11 @@
 
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import { keysOf, type ResourceKeys } from '../core/key.ts';
+import type { NewValue } from '../core/lock-value.ts';
+import { isQuorum } from '../core/quorum.ts';
 import { queueRequest } from '../core/request.ts';
-import { askAll } from '../voting/ask-all.ts';
+import { runQuery, toVerdicts } from '../voting/ask-quorum.ts';
+import type { RoundRunner, RoundTerms } from '../voting/round-runner.ts';
 import type { Caller } from '../wait/caller.ts';
 import { NO_TURN } from '../wait/local-queue.ts';
 import { ExclusiveKind } from './exclusive.ts';
@@ -59,6 +62,8 @@ export class FairKind extends ExclusiveKind {
   #queueTicket = 0;
   #firstInQueueSinceMs: number | undefined;
   #roundTripMs = 0;
+  /** When the request for the caller's place was sent, if no quorum has answered it. The next round shares its deadline. */
+  #unansweredSinceMs: number | undefined;
 
   constructor(caller: Caller) {
     const keys = caller.keys.map((each) => queueKeysOf(caller.context.settings.prefix, each));
@@ -80,6 +85,12 @@ export class FairKind extends ExclusiveKind {
     const isSplit = caller.splitVotes.hasRechecksLeft && caller.options.waitMs === 0;
     caller.splitVotes.record(isSplit, this.#roundTripMs, false);
     return false;
+  }
+
+  override createRound(value: NewValue, terms: RoundTerms): RoundRunner {
+    const maxReplyWaitMs = this.caller.remainingReplyWaitMs(this.#unansweredSinceMs);
+    this.#unansweredSinceMs = undefined;
+    return super.createRound(value, { ...terms, maxReplyWaitMs });
   }
 
   /** A caller that has waited in the queue hasn't requested the lock, and so hasn't heard of its holder. */
@@ -131,15 +142,24 @@ export class FairKind extends ExclusiveKind {
   /**
    * Takes or renews the caller's place in the queue on every instance. Resolves to the positions that a quorum of
    * instances report. If the request times out, there may be fewer.
+   * @throws LockUnavailable if the call's deadline passes first
    */
-  #enqueue(): Promise<readonly QueuePosition[]> {
-    return askAll(this.context, {
+  async #enqueue(): Promise<readonly QueuePosition[]> {
+    const { caller, context } = this;
+    const sinceMs = this.#unansweredSinceMs ?? context.settings.world.monotonicMs();
+    const { answers, failures } = await runQuery(context, {
       request: queueRequest(this.#keys, this.#waiterId, this.#queueTicket, QUEUE_ENTRY_TTL_MS),
-      ttlMs: this.caller.options.ttlMs,
-      cancellation: this.caller.cancellation,
+      ttlMs: caller.options.ttlMs,
+      maxReplyWaitMs: caller.remainingReplyWaitMs(sinceMs),
+      cancellation: caller.cancellation,
       parse: parsePosition,
-      isEnough: (positions) => isTurnDecided(positions, this.context.quorum.votes),
+      isEnough: (positions) => isTurnDecided(positions, context.quorum.votes),
     });
+    this.#unansweredSinceMs = isQuorum(context.quorum, answers.length) ? undefined : sinceMs;
+    if (this.#unansweredSinceMs === undefined || caller.timeUntilDeadlineMs(sinceMs) > 0) return answers;
+    caller.cancellation.throwIfCancelled();
+    caller.attempts++;
+    throw caller.createError({ holder: undefined, outage: toVerdicts(context, failures) });
   }
 }
 

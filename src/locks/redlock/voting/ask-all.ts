@@ -4,11 +4,13 @@
  */
 import { isQuorum } from '../core/quorum.ts';
 import type { Request } from '../core/request.ts';
-import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
+import { instanceTimeoutOf, replyTimeoutMs, type Settings } from '../option.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
 const KEEP_ALIVE_TIMER_OPTIONS = { keepsAlive: true };
+/** Lets a busy process read the replies that have already arrived. */
+const MIN_EXTRA_WAIT_MS = 50;
 
 /** A request for all instances, with the rule for when to stop waiting. */
 export interface BroadcastRequest<Answer> {
@@ -24,6 +26,8 @@ export interface BroadcastRequest<Answer> {
   readonly cancellation?: Cancellation;
   /** Whether to wait beyond the instance timeout for answers that a quorum needs. The default is true. */
   readonly awaitsSlowReplies?: boolean;
+  /** Shortens that wait to this time after the request, unless the request is queued behind a burst. */
+  readonly maxReplyWaitMs?: number;
 }
 
 /**
@@ -32,8 +36,9 @@ export interface BroadcastRequest<Answer> {
  */
 export function askAll<Answer>(
   { batchers, allInstances, settings, quorum, throttle }: QuorumContext,
-  { request, ttlMs, parse, isEnough, cancellation, awaitsSlowReplies = true }: BroadcastRequest<Answer>,
+  broadcast: BroadcastRequest<Answer>,
 ): Promise<readonly Answer[]> {
+  const { request, ttlMs, parse, isEnough, cancellation, awaitsSlowReplies = true } = broadcast;
   if (cancellation?.isCancelled) return Promise.resolve([]);
   const { world } = settings;
   const requests = batchers.map((_, index) => (typeof request === 'function' ? request(index) : request));
@@ -59,12 +64,7 @@ export function askAll<Answer>(
       isLate = true;
       if (!mayWait || isQuorum(quorum, answers.length) || !isQuorum(quorum, answers.length + mayAnswerCount))
         finish();
-      else
-        timer = world.setTimer(
-          onTimeout,
-          Math.min(replyTimeoutMs(settings, 0), ttlMs),
-          KEEP_ALIVE_TIMER_OPTIONS,
-        );
+      else timer = world.setTimer(onTimeout, extraWaitMs(settings, broadcast), KEEP_ALIVE_TIMER_OPTIONS);
     };
     const onAnswer = (reply: unknown, instance: number) => {
       const answer = parse(reply, instance);
@@ -82,4 +82,16 @@ export function askAll<Answer>(
     for (const [index, each] of requests.entries())
       if (each !== undefined) batchers[index]?.send(each, onAnswer);
   });
+}
+
+/** Returns how long to wait after the instance timeout for answers that a quorum needs. */
+function extraWaitMs(
+  settings: Settings,
+  {
+    ttlMs,
+    maxReplyWaitMs = Number.POSITIVE_INFINITY,
+  }: Pick<BroadcastRequest<unknown>, 'ttlMs' | 'maxReplyWaitMs'>,
+): number {
+  const leftMs = Math.max(maxReplyWaitMs - instanceTimeoutOf(settings, ttlMs), MIN_EXTRA_WAIT_MS);
+  return Math.min(replyTimeoutMs(settings, 0), ttlMs, leftMs);
 }

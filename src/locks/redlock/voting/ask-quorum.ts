@@ -6,6 +6,8 @@ import type { QuorumContext } from './quorum-context.ts';
 import { verdictOf } from './verdict.ts';
 
 export interface Query<Answer> extends Omit<BroadcastRequest<Answer>, 'ttlMs' | 'isEnough'> {
+  /** The TTL from which the timeout is derived. The default is `maxTtlMs`. */
+  readonly ttlMs?: number;
   /**
    * Returns true if the answers from a quorum already decide the result, so that there is no need to wait for more. By
    * default, the query waits for every instance that isn't slow.
@@ -37,7 +39,7 @@ export async function runQuery<Answer>(
   const startMs = settings.world.monotonicMs();
   const answers = await askAll(context, {
     ...query,
-    ttlMs: settings.maxTtlMs,
+    ttlMs: query.ttlMs ?? settings.maxTtlMs,
     parse: (reply, instance) => {
       const answer = query.parse(reply, instance);
       if (answer === undefined) errors.set(instance, parseVote(reply));

@@ -3,8 +3,9 @@ import type { ResourceKeys } from '../core/key.ts';
 import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from '../error.ts';
 import { buildAdvice, graceLeftMs, REENTRANT_ADVICE } from '../failure/advice.ts';
 import { type BlockingHolder, isHeldByProcess } from '../failure/holder.ts';
-import type { ResolvedLockOptions } from '../option.ts';
+import { type ResolvedLockOptions, replyTimeoutMs } from '../option.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
+import { TIMER_RESOLUTION_MS } from '../scheduling/shared-timer.ts';
 import { sleep, type Waker } from '../scheduling/sleep.ts';
 import {
   areClientsClosed,
@@ -136,6 +137,23 @@ export class Caller implements TurnHolder, WaitLimits {
     return (
       this.#startMs + Math.min(Math.max(graceMs, 0), MAX_GRACE_WAIT_MS + waitMs) + waitMs - this.#nowMs()
     );
+  }
+
+  /**
+   * Returns how much longer the caller waits for a quorum to reply. A request that follows an unanswered one shares its
+   * deadline, so that a frozen server delays every kind of lock equally.
+   * @param unansweredSinceMs when that earlier request was sent, on the monotonic clock
+   */
+  remainingReplyWaitMs(unansweredSinceMs?: number): number {
+    const silentMs = unansweredSinceMs === undefined ? 0 : this.#nowMs() - unansweredSinceMs;
+    const waitMs = this.options.awaitsSlowReplies ? undefined : this.remainingWaitMs() + silentMs;
+    return replyTimeoutMs(this.context.settings, waitMs) - silentMs;
+  }
+
+  /** Returns the time until the call fails if the servers stay silent. By default, their silence began with the last round. */
+  timeUntilDeadlineMs(unansweredSinceMs = this.#lastRound?.lease.since.monotonicMs): number {
+    const leftMs = Math.max(this.remainingReplyWaitMs(unansweredSinceMs), this.remainingWaitMs());
+    return leftMs < TIMER_RESOLUTION_MS ? 0 : leftMs;
   }
 
   /** @throws the signal's reason if it aborts */

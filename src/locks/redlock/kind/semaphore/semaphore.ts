@@ -158,7 +158,7 @@ export class SemaphoreKind extends GroupKind {
     permits.areShort = true;
     // A grace period applies to all permits.
     const isInGrace = graceLeftMs(verdicts, this.context.quorum) > 0;
-    if (isInGrace || !(await (wasTaken ? this.#findPermit() : this.#findPermitAfterFailure()))) {
+    if (isInGrace || !(await (wasTaken ? this.#findPermit() : this.#findPermitAfterFailure(verdicts)))) {
       this.#refusalCount = 0;
       this.#hasWaited = true;
       return false;
@@ -195,10 +195,12 @@ export class SemaphoreKind extends GroupKind {
   }
 
   /** Another permit is unlikely to help after a refusal that isn't due to a holder, so younger callers keep theirs. */
-  async #findPermitAfterFailure(): Promise<boolean> {
-    if (this.#refusalCount++ >= MAX_SCANS) return false;
-    await this.#until(this.#scan());
-    return this.#takeFreePermit();
+  async #findPermitAfterFailure(verdicts: readonly Verdict[]): Promise<boolean> {
+    const hasTimedOut = verdicts.some(({ kind }) => kind === 'timed-out');
+    const remainingMs = () => (hasTimedOut ? this.caller.timeUntilDeadlineMs() : Number.POSITIVE_INFINITY);
+    if (this.#refusalCount++ >= MAX_SCANS || remainingMs() === 0) return false;
+    await this.#until(this.#scan(), remainingMs());
+    return remainingMs() > 0 && this.#takeFreePermit();
   }
 
   /**
@@ -213,8 +215,8 @@ export class SemaphoreKind extends GroupKind {
   }
 
   /** @throws the signal's reason if it aborts */
-  #until(event: Promise<void>): Promise<void> {
-    return this.caller.sleep(Number.POSITIVE_INFINITY, wakerOf(event));
+  #until(event: Promise<void>, maxMs = Number.POSITIVE_INFINITY): Promise<void> {
+    return this.caller.sleep(maxMs, wakerOf(event));
   }
 
   #takeYoungerPermit(): boolean {
