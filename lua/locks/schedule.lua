@@ -14,6 +14,8 @@
 local key, period_ms, next_ms = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2])
 local now, tolerance_ms = now_ms(), period_ms / 4
 local due_ms = tonumber(redis.call('GET', key)) or 0
+-- The key expires one period after it is due. While the period is being changed, the shorter one limits how early a call may be.
+local stored_period_ms = math.max(0, now + redis.call('PTTL', key) - due_ms)
 
 local function store(ms)
   redis.call('SET', key, string.format('%.0f', ms), 'PX', string.format('%.0f', math.max(1, ms + period_ms - now)))
@@ -24,7 +26,7 @@ if next_ms then
     store(next_ms)
   end
   return tagged('stored')
-elseif now >= due_ms - tolerance_ms then
+elseif now >= due_ms - math.min(tolerance_ms, stored_period_ms / 4) then
   return tagged(string.format('due %.0f', math.max(due_ms, now - tolerance_ms) + period_ms))
 elseif due_ms > now + period_ms + 2 * tolerance_ms then
   -- No run with this period can have set that time, so the period has been shortened.

@@ -158,7 +158,9 @@ export function schedule(
     if (nextMs > dueAtMs) store(nextMs);
     return ['stored'];
   }
-  if (nowMs >= dueAtMs - slackMs) return ['due', Math.max(dueAtMs, nowMs - slackMs) + periodMs];
+  const storedPeriodMs = (resource.schedule?.expiresAtMs ?? 0) - dueAtMs;
+  if (nowMs >= dueAtMs - Math.min(slackMs, storedPeriodMs / 4))
+    return ['due', Math.max(dueAtMs, nowMs - slackMs) + periodMs];
   // No run with this period can have set such a late time, so the period has been shortened.
   if (dueAtMs > nowMs + periodMs + 2 * slackMs) store(nowMs + periodMs - slackMs);
   return ['early'];

@@ -54,6 +54,29 @@ describe.each([1, 3])('on %i servers', (count) => {
     expect(outcomes).toEqual([false, true, true]);
   });
 
+  it.each([
+    [1, 5],
+    [5, 1],
+    [5, 15],
+    [60, 1_440],
+  ])(
+    'runOnce runs the job once while a deployment changes its period from %i to %i minutes',
+    async (before, after) => {
+      const { trueClock, pod } = serviceFixture(count);
+      const fire = async (minutes: number) =>
+        (await pod().runOnce('report', { periodMs: minutes * 60_000 }, () => {})).ran;
+      await fire(before);
+      trueClock.advance(before * 60_000);
+      const outcomes = [];
+      for (const minutes of [before, after, before, after]) {
+        outcomes.push(await fire(minutes));
+        trueClock.advance(200);
+      }
+      trueClock.advance(after * 60_000);
+      expect([...outcomes, await fire(after)]).toEqual([true, false, false, false, true]);
+    },
+  );
+
   it("a job that takes longer than its period doesn't overlap itself, and runs again afterwards", async () => {
     const { trueClock, pod } = serviceFixture(count);
     const slow = pod().runOnce(
