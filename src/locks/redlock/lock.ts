@@ -1,10 +1,12 @@
 /** Defines `Lock`, the handle that users get for a held lock. */
 
 import { LockLost, type Verdict } from './error.ts';
+import { abandonedCallbacks } from './hold/abandoned-callbacks.ts';
 import type { ExtendOptions } from './hold/extend-options.ts';
 import type { HeldLock } from './hold/held-lock.ts';
 import { LOCK_VIEW, type LockView, viewHeldLock } from './hold/lock-view.ts';
 import type { Release } from './hold/release.ts';
+import { lockScopes } from './hold/scope.ts';
 import { normalizeExtendOptions } from './option-check.ts';
 
 /**
@@ -157,7 +159,8 @@ export class Lock {
    * ```
    */
   release(): Promise<Release> {
-    if (!this.#isNested) return this.#heldLock.release();
+    if (!this.#isNested)
+      return this.#heldLock.isAbandoned ? this.#releaseAfterNestedWork() : this.#heldLock.release();
     this.#nestedRelease ??= { wasHeld: this.#heldLock.isHeld, verdicts: [] };
     return Promise.resolve(this.#nestedRelease);
   }
@@ -193,6 +196,17 @@ export class Lock {
   /** @internal */
   [LOCK_VIEW](): LockView {
     return viewHeldLock(this.#heldLock);
+  }
+
+  /** Doesn't make the caller wait, because that work may never stop, or may itself be waiting for the caller. */
+  #releaseAfterNestedWork(): Promise<Release> {
+    const held = this.#heldLock;
+    const enclosingValues = lockScopes.enclosing().map(({ value }) => value);
+    const nested = abandonedCallbacks.listStartedAfter(held.sequenceNumber, enclosingValues);
+    if (nested.length === 0) return held.release();
+    // A release only rejects if the user's telemetry throws, and no caller is left to receive that error.
+    void Promise.allSettled([Promise.all(nested).then(() => held.release())]);
+    return Promise.resolve({ wasHeld: false, verdicts: [] });
   }
 
   #createNestedLossError(): LockLost {

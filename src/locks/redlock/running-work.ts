@@ -1,11 +1,15 @@
 /** Keeps track of what a Redlock is doing, so that `close` can wait for it. */
 import { type Link, LinkedList } from '../../base/structs/linked-list.ts';
+import { abandonedCallbacks } from './hold/abandoned-callbacks.ts';
 import type { HeldLock } from './hold/held-lock.ts';
 import { Latch } from './scheduling/latch.ts';
 
 /** A call of `using` that has its lock, and hasn't released it yet. */
 interface RunningCallback {
   readonly held: HeldLock;
+  readonly sequenceNumber: number;
+  /** The callback's own promise, which can outlast the call. */
+  result: Promise<unknown> | undefined;
 }
 
 export class RunningWork {
@@ -56,7 +60,17 @@ export class RunningWork {
   }
 
   addCallback(held: HeldLock): Link<RunningCallback> {
-    return this.#callbacks.add({ held });
+    return this.#callbacks.add({
+      held,
+      sequenceNumber: abandonedCallbacks.nextSequenceNumber(),
+      result: undefined,
+    });
+  }
+
+  /** Records that a drain has stopped waiting for the running callbacks. */
+  abandonCallbacks(): void {
+    for (const { held, sequenceNumber, result } of this.#callbacks.toArray())
+      if (result !== undefined) abandonedCallbacks.add(sequenceNumber, held.value, result);
   }
 
   removeCallback(link: Link<RunningCallback>): void {

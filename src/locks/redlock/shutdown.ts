@@ -151,6 +151,7 @@ export class Shutdown {
   async #release(): Promise<void> {
     this.#phase = { kind: 'releasing' };
     this.#services.context.renewalCancellations.close();
+    if (this.isDraining) this.#work.abandonCallbacks();
     this.#giveUpLocksInUse();
     const locks = [...this.#work.listLocks(), ...this.#endedLocks];
     // A release rejects if the user's telemetry throws, which must not leave the connections open.

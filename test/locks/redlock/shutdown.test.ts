@@ -1,6 +1,6 @@
 /** Draining with `close({ drainMs })`. */
 import { describe, expect, it } from 'vitest';
-import type { CloseOptions, LockOptions, Redlock } from '../../../src/redlock.ts';
+import type { CloseOptions, Lock, LockOptions, Redlock } from '../../../src/redlock.ts';
 import { advanceTime, advanceUntilSettled, serviceFixture } from '../../support/redlock/quorum.ts';
 import { captureWarnings } from '../../support/warnings.ts';
 
@@ -208,16 +208,17 @@ it('a drain that hurries a plain close() leaves a lock that is in use to expire'
 
 describe.each([1, 3])('after a drain on %i servers has timed out', (count) => {
   const options = { ttlMs: 3_600_000, reentrant: true };
-  type Job = (locks: Redlock, work: () => Promise<void>) => Promise<unknown>;
+  type Work = () => Promise<unknown>;
+  type Job = (locks: Redlock, work: Work, otherLocks: Redlock) => Promise<unknown>;
 
   /** Returns what another process gets if it waits for the lock for a minute. */
   async function waitAsRival(job: Job, workMs: number) {
     captureWarnings('TIDELOCK_SHUTDOWN');
     const { trueClock, pod, pause } = serviceFixture(count);
-    const locks = pod();
-    void errorOf(job(locks, () => pause(workMs)));
+    const [locks, otherLocks] = [pod(), pod({ prefix: 'other:' })];
+    void errorOf(job(locks, () => pause(workMs), otherLocks));
     await advanceTime(trueClock, 0);
-    void locks.close(DRAIN);
+    for (const each of [locks, otherLocks]) void each.close(DRAIN);
     return advanceUntilSettled(trueClock, pod().acquire('job', { waitMs: 60_000 }), 250);
   }
 
@@ -229,6 +230,72 @@ describe.each([1, 3])('after a drain on %i servers has timed out', (count) => {
     ['using', (locks, work) => locks.using('job', options, (lock) => work().then(() => lock.release()))],
   ])('release() frees a lock from %s, which stays until then', async (_method, job) => {
     expect(await waitAsRival(job, 40_000)).toMatchObject({ value: { isHeld: true }, tookMs: 40_000 });
+  });
+
+  const { ttlMs } = options;
+  const releaseAfter = (work: Work) => (lock: Lock) => work().finally(() => lock.release());
+  const CALLS = {
+    acquire: (locks, name, work) => locks.acquire(name, ttlMs).then(releaseAfter(work)),
+    using: (locks, name, work) => locks.using(name, options, work),
+    'using with release()': (locks, name, work) => locks.using(name, options, releaseAfter(work)),
+    runOnce: (locks, name, work) => locks.runOnce(name, { ttlMs, periodMs: ttlMs }, work),
+  } satisfies Record<string, (locks: Redlock, name: string, work: Work) => Promise<unknown>>;
+  const FREED_AFTER_WORK = { value: { isHeld: true }, tookMs: 40_000 };
+  const hang = () => new Promise(() => {});
+
+  describe.each(Object.entries(CALLS))('a lock from %s', (name, outer) => {
+    const expected =
+      name === 'using' || name === 'runOnce' ? { value: { isContention: true } } : FREED_AFTER_WORK;
+
+    it.each(Object.entries(CALLS))('outlasts the work in a nested %s', async (_, inner) => {
+      const job: Job = (locks, work) => outer(locks, 'job', () => inner(locks, 'inner', work));
+      expect(await waitAsRival(job, 40_000)).toMatchObject(expected);
+    });
+
+    it('outlasts nested work under another Redlock, even if that fails', async () => {
+      const job: Job = (locks, work, otherLocks) =>
+        outer(locks, 'job', () =>
+          otherLocks.using('job', () => work().then(() => Promise.reject(new Error('late')))),
+        );
+      expect(await waitAsRival(job, 40_000)).toMatchObject(expected);
+    });
+  });
+
+  it('release() waits for a callback that has re-entered the lock', async () => {
+    const job: Job = (locks, work) =>
+      CALLS['using with release()'](locks, 'job', () => CALLS.using(locks, 'job', work));
+    expect(await waitAsRival(job, 40_000)).toMatchObject(FREED_AFTER_WORK);
+  });
+
+  it.each<[string, Job]>([
+    [
+      'around the lock',
+      (locks, work) => locks.using('older', () => CALLS.acquire(locks, 'job', work).then(hang)),
+    ],
+    [
+      'that calls it',
+      (locks, work) => locks.using('job', options, (lock) => releaseAfter(work)(lock).then(hang)),
+    ],
+    [
+      'of an earlier call',
+      async (locks, work) => {
+        await new Promise<void>((started) =>
+          errorOf(locks.using('other', () => Promise.all([started(), hang()]))),
+        );
+        await CALLS.acquire(locks, 'job', work);
+      },
+    ],
+  ])("release() doesn't wait for a callback %s", async (_, job) => {
+    expect(await waitAsRival(job, 40_000)).toMatchObject(FREED_AFTER_WORK);
+  });
+
+  it('a postponed release() resolves, so that the error reaches the caller', async () => {
+    let error: unknown;
+    const job: Job = async (locks) => {
+      error = await errorOf(CALLS.acquire(locks, 'job', () => locks.using('inner', hang)));
+    };
+    const { value } = await waitAsRival(job, 0);
+    expect([value, error]).toMatchObject([{ isContention: true }, { name: 'LockLost' }]);
   });
 
   it.each(['job', 'other'])('a lock stays while a nested callback for %s is still running', async (name) => {
