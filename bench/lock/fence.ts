@@ -2,11 +2,12 @@
 import { Redis } from 'ioredis';
 import pg from 'pg';
 import { COMMON_SQL } from '../../src/locks/redlock/fence/transaction/dialect.ts';
-import { Redlock, transactionFence } from '../../src/redlock.ts';
+import { Redlock } from '../../src/redlock.ts';
 import { startPostgres } from '../../test/support/race/postgres.ts';
 import { freePort } from '../../test/support/redis/guarded-server.ts';
 import { startRedis } from '../part/server-process.ts';
 import { median, printGrid } from '../part/table.ts';
+import { createPgFence } from './pg-fence.ts';
 import { startDelayProxies } from './setup.ts';
 
 const RUNS = 5;
@@ -20,24 +21,7 @@ type Deposit = (id: number) => Promise<unknown>;
 function connect([postgresPort, redisPort]: readonly number[]) {
   const pool = new pg.Pool({ host: '127.0.0.1', port: postgresPort, user: 'postgres', max: MAX_WORKERS });
   const locks = new Redlock([new Redis(redisPort!)]);
-  async function transaction(work: (tx: pg.PoolClient) => Promise<unknown>): Promise<void> {
-    const tx = await pool.connect();
-    try {
-      await tx.query('BEGIN');
-      await work(tx);
-      await tx.query('COMMIT');
-    } catch (error) {
-      await tx.query('ROLLBACK');
-      throw error;
-    } finally {
-      tx.release();
-    }
-  }
-  const fence = transactionFence<pg.PoolClient>({
-    dialect: 'postgres',
-    query: (sql, tx) => (tx ?? pool).query(sql),
-    transaction,
-  });
+  const { fence, transaction } = createPgFence(pool);
   const increment = (id: number, read: string) => async (tx: pg.PoolClient) => {
     const { rows } = await tx.query(read, [id]);
     await tx.query('UPDATE wallets SET balance = $2 WHERE id = $1', [id, rows[0].balance + 1]);
@@ -46,7 +30,7 @@ function connect([postgresPort, redisPort]: readonly number[]) {
     '`FOR UPDATE`, without Redis': (id) => transaction(increment(id, `${READ} FOR UPDATE`)),
     'the lock alone': (id) => locks.using(`wallet:${id}`, () => transaction(increment(id, READ))),
     'the lock and `transactionFence`': (id) =>
-      locks.using(`wallet:${id}`, async (lock) => (await fence.enter(lock)).transaction(increment(id, READ))),
+      fence.using(locks, `wallet:${id}`, (entry) => entry.transaction(increment(id, READ))),
   };
   return { pool, methods };
 }
