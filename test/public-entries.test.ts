@@ -10,7 +10,14 @@ import { Cluster, Engine, manualClock, ReplicaSet } from '../src/index.ts';
 import { checkHistory, renderPage } from '../src/lab.ts';
 import { lintProject, lintScript } from '../src/lint.ts';
 import { explore } from '../src/race.ts';
-import { LockUnavailable, quorumOf, Redlock, redisFence, SqlFence } from '../src/redlock.ts';
+import {
+  LockUnavailable,
+  quorumOf,
+  Redlock,
+  redisFence,
+  SqlFence,
+  transactionFence,
+} from '../src/redlock.ts';
 import { defineLibrary, defineScript } from '../src/scripts.ts';
 import { ServersConfig } from '../src/test-tools/testing/servers-config.ts';
 import { tidelock } from '../src/vitest-plugin.ts';
@@ -83,6 +90,12 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     option: 'idleMs',
     typed: ['idleMs'],
     warnsOf: ['names'],
+  },
+  'fence.using': {
+    call: (o) =>
+      transactionFence({ dialect: 'sqlite', query: work, transaction: work }).using(locks(), 'a', o, work),
+    option: 'retries',
+    typed: ['retries', 'ttlMs', 'maxHoldMs'],
   },
   SqlFence: { call: (o) => new SqlFence(() => 1, o), option: 'column', warnsOf: ['names'] },
   'SqlFence.enter': {

@@ -21,8 +21,8 @@ import type { LockTelemetry } from './telemetry/event-reporter.ts';
  * - `'record'` detects restarts, failovers and slot migrations, at almost no cost.
  * - `'run-id'` also compares the server's run ID in every call, which costs the server about 16 µs.
  * - `'disk'` only detects the loss of all data. Use it for servers that never lose a write.
- * - `'nothing'` never pauses, and sends nothing in the background. Use it if two holders would only waste work, or
- *   together with `tolerate: { dataLoss }`.
+ * - `'nothing'` never pauses, and sends nothing in the background. Use it if two holders would only waste work, if
+ *   {@link transactionFence} guards all your writes, or together with `tolerate: { dataLoss }`.
  *
  * Fencing tokens keep increasing with each of them.
  */

@@ -1,5 +1,5 @@
 /**
- * Each sample that promises correct data after a lost lock passes, as the manual prints it. If it enters late, it fails.
+ * Each sample that promises correct data after a lost lock passes, as the manual prints it. If it enters late or bypasses its fence, it fails.
  * No `setup` resets a fence's marks.
  */
 import { randomUUID } from 'node:crypto';
@@ -30,12 +30,14 @@ interface Recipe extends Pick<ExploreOptions, 'setup' | 'sharesMemory'> {
   /** Defines `call`, which two callers then run. If it has a parameter, each passes another number. */
   readonly code: string;
   readonly names?: Readonly<Record<string, unknown>>;
+  /** A replacement in the code that must make the test fail. By default, it enters late. */
+  readonly mistake?: readonly [RegExp, string];
 }
 
 /** Swaps the line that enters the fence with the next one, which reads. */
 const LATE_ENTER = [/^(.*await (?:fence\.enter|enterFence)\(.*\n)(.*\n)/m, '$2$1'] as const;
 
-async function checkRecipe({ code, names, ...options }: Recipe): Promise<void> {
+async function checkRecipe({ code, names, mistake = LATE_ENTER, ...options }: Recipe): Promise<void> {
   const run = async (source: string) => {
     const redis = connect();
     const all = { ...redlock, redis, locks: new redlock.Redlock([redis]), db, ...names };
@@ -44,7 +46,7 @@ async function checkRecipe({ code, names, ...options }: Recipe): Promise<void> {
     return explore({ ...options, clients, faults: ['lost lock'], ...(!IS_SOAK && { sharesMemory: false }) });
   };
   expect((await run(code)).summary).toMatch(/^all orders/);
-  await expect(run(code.replace(...LATE_ENTER))).rejects.toThrow(/^Race condition: .*lost its lock/s);
+  await expect(run(code.replace(...mistake))).rejects.toThrow(/^Race condition: .*lost its lock/s);
 }
 
 it('the fencing guide protects data in Redis', () =>
@@ -60,6 +62,7 @@ it('the SQL recipe protects a transaction', async () => {
   await checkRecipe({
     code: `${read('const readTotal', 'const locks')}${read('const fence', 'await addShipping')}const call = addShipping;`,
     names: { work: async () => 5 },
+    mistake: [/entry\.transaction/, 'db.transaction'],
     setup: () => db.exec('UPDATE orders SET total = 100; DELETE FROM shipments'),
   });
 });
