@@ -121,7 +121,7 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
     "one entry for each of the user's clients, held weakly",
   'client/glide.ts identitiesByClient': "one entry for each of the user's clients, held weakly",
   'client/direct-command.ts probesByClient': "one entry for each of the user's clients, held weakly",
-  'client/former-master.ts mastersByWatch': "one entry for each of the user's clients, shared by all locks",
+  'client/former-master.ts mastersByClient': "one entry for each of the user's clients, shared by all locks",
   'client/server-probe.ts probesByWatch': "one entry for each of the user's clients, shared by all locks",
   'client/ioredis/master-connection.ts connectionsByWatch':
     "one entry for each of the user's clients, shared by all locks",

@@ -1,5 +1,4 @@
 /** Reaches the master that a Sentinel client has left, which other clients may still be using (see lua/locks/retire.lua). */
-import type { ConnectionWatch } from './connection-watch.ts';
 import type { Instance } from './instance.ts';
 import { fetchServerKeys } from './server-key.ts';
 import { type OpenConnection, sendOnNewConnection } from './server-probe.ts';
@@ -12,16 +11,19 @@ export interface Master {
 }
 
 /** The master at the last call of each scope. All Redlock objects on a client share it, so a failover costs one connection. */
-const mastersByWatch = new WeakMap<ConnectionWatch, Map<string, Master>>();
+const mastersByClient = new WeakMap<object, Map<string, Master>>();
 
-/** @param findMaster returns the master that the client is connected to, if any */
+/**
+ * @param identity an object that is the same for the client and all its wrappers
+ * @param findMaster returns the master that the client is connected to, if any
+ */
 export function createEvaluateOnFormerMaster(
-  watch: ConnectionWatch,
+  identity: object,
   transport: Transport,
   findMaster: () => Promise<Master | undefined>,
 ): NonNullable<Instance['evaluateOnFormerMaster']> {
-  const masters = mastersByWatch.get(watch) ?? new Map<string, Master>();
-  mastersByWatch.set(watch, masters);
+  const masters = mastersByClient.get(identity) ?? new Map<string, Master>();
+  mastersByClient.set(identity, masters);
   return async ({ source }, keys, args, { scope, world }) => {
     const current = await findMaster();
     if (current === undefined) return;

@@ -2,6 +2,7 @@
 import { fromText } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { describeSystemError } from '../../base/system-error.ts';
+import type { Master } from '../../client/former-master.ts';
 import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
 import { parseServerUrl, type ServerUrl } from '../data/server-url.ts';
 import { tryDecodeUri } from '../terminal/redaction.ts';
@@ -34,6 +35,8 @@ export function parseSentinelUrl(text: string): SentinelGroup | undefined {
 }
 
 export class Sentinels {
+  /** The master to which the last connection was opened. */
+  lastMaster: Master | undefined;
   readonly #name: string;
   readonly #master: ServerUrl;
   readonly #tls: TlsOptions;
@@ -69,7 +72,10 @@ export class Sentinels {
     remote.onClose(() => clearInterval(timer));
     // A user who may not call ROLE gets an error reply, and has to trust the sentinel.
     const role = await remote.call([fromText('ROLE')]);
-    if (!Array.isArray(role) || role[0] === 'master') return remote;
+    if (!Array.isArray(role) || role[0] === 'master') {
+      this.lastMaster = { address: url.displayAddress, open: (closing) => this.#openUntil(url, closing) };
+      return remote;
+    }
     remote.close();
     throw new Error(
       `the sentinels name ${url.displayAddress} as the master of ${this.#name}, but it is not a master`,
@@ -79,6 +85,12 @@ export class Sentinels {
   close(): void {
     this.#isClosed = true;
     for (const remote of this.#connections.values()) remote.close();
+  }
+
+  async #openUntil(url: ServerUrl, closing: AbortSignal): ReturnType<Master['open']> {
+    const remote = await connect(url, this.#tls, closing);
+    closing.addEventListener('abort', () => remote.close());
+    return { send: (command) => remote.call(command.map(fromText)) };
   }
 
   #findMaster(): Promise<ServerUrl> {

@@ -5,6 +5,7 @@
 import { fromText, toText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply, Verbatim } from '../../base/reply.ts';
 import { createServerQueries } from '../../client/appendfsync.ts';
+import { createEvaluateOnFormerMaster } from '../../client/former-master.ts';
 import type { Instance } from '../../client/instance.ts';
 import { rawTransport } from '../../client/transport/raw.ts';
 import { createEvaluate } from '../../client/transport/sender.ts';
@@ -54,14 +55,20 @@ export class LockServer {
     this.#sentinels = sentinels;
     this.#url = url;
     this.#tls = tls;
+    const transport = rawTransport(
+      (command) => this.call(command),
+      () => this.#connections.get(url.displayAddress) ?? this,
+    );
     this.instance = {
       name: url.displayAddress,
-      evaluate: createEvaluate(
-        rawTransport(
-          (command) => this.call(command),
-          () => this.#connections.get(url.displayAddress) ?? this,
+      evaluate: createEvaluate(transport),
+      ...(sentinels && {
+        evaluateOnFormerMaster: createEvaluateOnFormerMaster(
+          this,
+          transport,
+          async () => sentinels.lastMaster,
         ),
-      ),
+      }),
       onReconnect: (listener) => {
         this.#onReconnect = listener;
       },

@@ -2,6 +2,7 @@
 import { Redis } from 'ioredis';
 import { createSentinel } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { createLockServers } from '../../../../src/cli/lock/server.ts';
 import { type Lock, LockUnavailable, Redlock, type RedlockOptions } from '../../../../src/redlock.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import {
@@ -85,13 +86,19 @@ describe.skipIf(!oracleAvailable)('one Redis behind three sentinels (needs redis
     const held = await Promise.all(
       [ioredis, nodeRedis].map((client) => new Redlock([client]).acquire('job', { ttlMs: 60_000 })),
     );
+    const url = [`redis+sentinel://127.0.0.1:${sentinels[0]!.port}/${MASTER_NAME}/2`];
+    const commandLine = createLockServers({ url, prefix: 'cli:', authWarning: false })[0]!;
+    onTestFinished(() => commandLine.close());
+    held.push(
+      await new Redlock([commandLine.instance], { prefix: 'cli:' }).acquire('job', { ttlMs: 60_000 }),
+    );
     await new Redlock([ioredis], { prefix: 'cheap:', restart: 'nothing' }).using('job', () => {});
     // Sentinel would demote the old master after about 10 s, which a slow machine may need for this test.
     await master.call('ACL', 'SETUSER', 'default', '-slaveof', '-replicaof');
     await until('the failover to start', async () =>
       (await askSentinel(sentinels[0]!.port, 'SENTINEL', 'FAILOVER', MASTER_NAME)).includes('OK'),
     );
-    for (const prefix of ['app:lock:', 'lock:']) {
+    for (const prefix of ['app:lock:', 'lock:', 'cli:']) {
       await until(
         `a pause for ${prefix}`,
         async () => (await staying.hexists(`${prefix}record`, 'until')) === 1,
