@@ -9,7 +9,7 @@
 --    for the date of the first check, and not wait. With `replaced`, even a policy that trusts the disk waits.
 -- 4. A process is only listed in `replaces` once `since` is no earlier than its end, as the first client from there saw it.
 --    Later clients from that process then rely on `since`, instead of starting another grace period.
--- Only an operator can waive rule 1, for one value of `since` (`ended`).
+-- Only an operator can waive rule 1, for one value of `since` (`ended`), and rule 4, for one process (`former`).
 --
 -- high, floor            bounds for fencing tokens (part/counter.lua). Any client may write them
 -- since                  the last moment at which a previous server can have granted a lock. Older versions write 0 for unknown
@@ -29,6 +29,7 @@
 -- setup                  the setup of the last client that checked the record, after the time since which it has been that
 --                        one, and that client's `checked:` field
 -- replaces               the last few processes from which a client has come, and for which `since` is known to be right
+-- former                 the process from which the data was last loaded or copied, as `replaces` would name it
 
 -- Returns the stored fields, with an empty string for a missing one, and some values that follow from them.
 local function read_record(client)

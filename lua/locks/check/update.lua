@@ -43,6 +43,9 @@ local function note_predecessor(server, record, client)
   if ended_ms then
     set(record, 'replaces', record.replaces == '' and name or name .. ' ' .. string.match(record.replaces, '^%S+ ?%S* ?%S*'))
   end
+  if server.change == 'replaced' then
+    set(record, 'former', record.previous_id ~= '' and string.sub(record.previous_id, 1, 12) or whole(record.since_ms or 0))
+  end
 end
 
 -- Returns another client's setup if that has been written since this client began, which shows that both are in use. A new

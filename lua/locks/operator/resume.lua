@@ -1,11 +1,12 @@
 -- Ends a pause or a grace period, for `tidelock resume-locks`. Clients then recover the counters as usual (admit.lua).
+-- The command runs check.lua first, in case no client has noticed the restart or failover yet.
 -- KEYS[1]   the record
 -- ARGV[1]   the length of a grace period in ms, in case no client has recorded its own
 -- Returns   `missing` if there is no record, `granting` if there is nothing to end, or `resumed`
 --- @include "../part/clock"
 --- @include "tokens"
 
-local kept = redis.call('HMGET', KEYS[1], 'since', 'until', 'why', 'grace', 'ended')
+local kept = redis.call('HMGET', KEYS[1], 'since', 'until', 'why', 'grace', 'ended', 'former', 'replaces')
 local since_ms, why, grace_ms = tonumber(kept[1]) or 0, kept[3], tonumber(kept[4] or ARGV[1])
 -- Even if the server is granting locks, a client that has yet to check a recent loss would start a grace period.
 local is_pending = why and kept[5] ~= kept[1] and since_ms + grace_ms > now_ms()
@@ -22,5 +23,11 @@ for _, field in ipairs(redis.call('HKEYS', KEYS[1])) do
   end
 end
 redis.call('HSET', KEYS[1], 'since', since, 'ended', since, 'until', 1)
+-- A client can stay connected to a demoted master for long. When it arrives, that must not look like a move (`takeover`).
+local former, replaces = kept[6], kept[7] or ''
+if former and not string.find(' ' .. replaces .. ' ', ' ' .. former .. ' ', 1, true) then
+  local others = string.match(replaces, '^%S+ ?%S* ?%S*')
+  redis.call('HSET', KEYS[1], 'replaces', others and former .. ' ' .. others or former)
+end
 advance_tokens()
 return 'resumed'

@@ -100,7 +100,7 @@ export function addResumeLocksCommand(program: Command): void {
     .command('resume-locks')
     .summary('End a pause or grace period early')
     .description(
-      'Make a server grant new locks again at once, after pause-locks, a restart or a failover. Only do this if you are sure that nobody holds a lock that the server lacks, or two clients will hold it.',
+      'Make a server grant new locks again at once, after pause-locks, a restart or a failover. Only do this if you are sure that nobody holds a lock that the server lacks, or two clients will hold it.\n\nIt is safe on the new master once FAILOVER or CLUSTER FAILOVER has completed without FORCE or TAKEOVER, if locks were not already paused and the clocks agree. It is not safe after SENTINEL FAILOVER or a crash, which can lose writes.',
     );
   addServerOptions(command)
     .addHelpText('after', '\nExamples:\n  npx tidelock resume-locks --url redis://new-cache:6379')

@@ -4,6 +4,7 @@ import resumeScript from '../../../lua/locks/operator/resume.lua';
 import { isCrossSlotError, isReadOnlyError } from '../../client/classify-error.ts';
 import { restartRecordKey } from '../../locks/redlock/core/key.ts';
 import { hideSecrets } from '../terminal/output.ts';
+import { noticeLosses } from './notice-losses.ts';
 import { DEFAULT_GRACE_MS } from './pause-record.ts';
 import { readServerContents } from './scan.ts';
 import { createLockServers, type LockServer, ServerError, type ServerOptions } from './server.ts';
@@ -30,7 +31,7 @@ export function pauseLocks(durationMs: number, options: ServerOptions): Promise<
 
 export function resumeLocks(options: ServerOptions): Promise<void> {
   return runOnEachServer(options, 'resume', async (server) => {
-    const records = await listRecords(server, options.prefix);
+    const records = await listCheckedRecords(server, options.prefix);
     const replies = await server.callAll(
       records.map((record) => ['EVAL', resumeScript, '1', record, String(DEFAULT_GRACE_MS)]),
     );
@@ -74,15 +75,41 @@ function describeTarget(server: LockServer, { prefix }: ServerOptions): string {
   return `with the prefix "${prefix}" on ${server.description}`;
 }
 
-/** A cluster has a record for each hash slot. Other servers aren't scanned, because a proxy such as twemproxy can't be. */
-async function listRecords(server: LockServer, prefix: string): Promise<readonly string[]> {
+/**
+ * Returns the records, after starting any grace period that the next client would start. A cluster has a record for each
+ * hash slot. Other servers aren't scanned, because a proxy such as twemproxy can't be.
+ */
+async function listCheckedRecords(server: LockServer, prefix: string): Promise<readonly string[]> {
   const record = restartRecordKey(prefix);
   const probe = "return type(redis.pcall('CLUSTER', 'MYID'))";
   const isSharded = await server.call(['EVAL', probe, '3', record, ...keysInDifferentSlots(prefix)]).then(
     (type) => type === 'string',
     (error: unknown) => isCrossSlotError(error) || Promise.reject(error),
   );
-  return isSharded ? [...(await readServerContents(server, prefix)).pausesByRecord.keys()] : [record];
+  if (!isSharded) {
+    if (await isReplica(server, record)) throw new Error(REPLICA_REFUSAL);
+    await noticeLosses(server, [record]);
+    return [record];
+  }
+  const { pausesByRecord } = await readServerContents(server, prefix);
+  const records = [...pausesByRecord.keys()];
+  // Checking thousands of paused slots one by one could take longer than their pause.
+  await noticeLosses(
+    server,
+    records.filter((each) => pausesByRecord.get(each) === undefined),
+  );
+  return records;
+}
+
+/** Asks in a script, which passes through any proxy. Without INFO, a replica still rejects the first write. */
+async function isReplica(server: LockServer, record: string): Promise<boolean> {
+  const info = await server.call([
+    'EVAL',
+    "return tostring(redis.pcall('INFO', 'replication'))",
+    '1',
+    record,
+  ]);
+  return /^role:slave/m.test(String(info));
 }
 
 function keysInDifferentSlots(prefix: string): readonly string[] {

@@ -96,6 +96,19 @@ it('a restart right after resume-locks has its own grace period, which the comma
   expect(await msUntilGrant(pod({ maxTtlMs: 60_000 }))).toBeLessThan(500);
 });
 
+it.each([1, 3])(
+  'ends the grace period of a restart that no client has noticed, on %i servers',
+  async (count) => {
+    const { nodes, pod, run, msUntilGrant } = await fixture(count);
+    const earlier = pod();
+    await msUntilGrant(earlier);
+    await earlier.close();
+    for (const node of nodes) node.restartWith('kept');
+    expect(await run('resume-locks')).toMatchObject({ code: 0, stdout: expect.stringContaining('Resumed') });
+    expect(await msUntilGrant(pod())).toBeLessThan(500);
+  },
+);
+
 it("version 0.7 with restart: 'disk' gets the grace period if it arrives after the pause", async () => {
   const { trueClock, run, msUntilGrant, oldPod } = await fixture();
   await msUntilGrant(oldPod({ restart: 'disk' }));
@@ -155,6 +168,7 @@ it("refuses where it can't help, and writes nothing", async () => {
     [['pause-locks', '0', ...empty], 'Expected a duration from 1ms to 720h'],
     [['pause-locks', '9999999999999h', ...empty], 'Expected a duration from 1ms to 720h'],
     [['pause-locks', ...empty], "missing required argument 'duration'"],
+    [['resume-locks', ...at(replica.port)], 'it is a replica'],
     [['resume-locks', ...empty], 'Check --prefix'],
   ] as const)
     expect(await cli.run(args)).toEqual({ code: 1, stdout: '', stderr: expect.stringContaining(message) });

@@ -282,6 +282,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
   if (why !== undefined && (isLengthened || change !== 'none')) advanceTokens(server);
   else if (client.isAlone && !hadJoined) advanceTokens(server);
   if (client.restart === 'disk' && hadJoined) protectTokens(server, now, false);
+  if (change === 'replaced') record.former = record.id || record.run || String(record.since ?? 0);
   if (change !== 'none') record.created = record.ended = undefined;
   else if (record.since === undefined && why === undefined) record.created = `${sinceMs} ${now.id}`;
   Object.assign(record, {

@@ -60,6 +60,7 @@ export type RecordFields = Partial<Expiring> & {
     | 'ready'
     | 'created'
     | 'replaces'
+    | 'former'
     | 'setup'
     | `checked:${string}`]?: string | undefined;
 };

@@ -101,6 +101,15 @@ export const NEEDS: Record<Assumption, readonly [Property, Omit<Outline, 'large'
     'one holder',
     { isSynced: true, setup: [...WARM, HELD], moves: ['try', 'restart older'], small: [1, 1, 1, 0] },
   ],
+  'lossless-resume': [
+    'one holder',
+    {
+      clocksMs: [0, 0],
+      setup: [...WARM, HELD, 'c1 is paused'],
+      moves: ['try', 'save', 'failover', 'resume locks'],
+      small: [1, 2, 0, 0],
+    },
+  ],
   'no-loss-with-redlock': [
     'one holder',
     {

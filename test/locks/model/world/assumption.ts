@@ -18,6 +18,7 @@ export const ASSUMPTIONS = [
   'identifiable',
   'no-eviction',
   'aof-intact',
+  'lossless-resume',
   'no-loss-with-redlock',
 ] as const;
 

@@ -1,5 +1,6 @@
 /** The faults of servers: crashes, restarts, failovers, and changes to clocks and data. */
 import { createHash } from 'node:crypto';
+import resumeScript from '../../../../lua/locks/operator/resume.lua';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import { tokenAt } from '../../invariant/rules.ts';
 import { type Dataset, type Entry, fieldOf } from '../machine/server.ts';
@@ -113,30 +114,32 @@ export function startSuccessor(run: Run, index: number, memory: Memory, isUsed: 
     clockMs: server.master.clockMs + state.ids,
   };
   // Of that lock, only the check of the record is left afterwards.
+  server.successor = isUsed
+    ? { ...successor, data: checkAsNewClient(run, successor, 'is_alone has_facts') }
+    : successor;
+}
+
+/** Returns a server's data after a check by a process that has default options, and has never used it. */
+function checkAsNewClient({ setting, state }: Run, process: ServerProcess, flags: string): Dataset {
   const record = recordKeyOf(setting, '');
-  const info = setting.identity === 'outside' ? infoOf(setting, successor, state.nowMs) : '';
-  const args = [
-    '',
-    'prefixed',
-    '10102',
-    '15000',
-    'is_alone has_facts',
-    '',
-    info,
-    '',
-    '',
-    '',
-    '0',
-    '',
-    '10000',
-    '',
-  ];
+  const info = setting.identity === 'outside' ? infoOf(setting, process, state.nowMs) : '';
+  const args = ['', 'prefixed', '10102', '15000', flags, '', info, '', '', '', '0', '', '10000', ''];
   const call = { keys: [record, `${record}:memory`], args };
-  const host = hostOf(setting, successor, state.nowMs, []);
-  const { entries } = isUsed
-    ? setting.runner.evaluate(loadScripts().check, successor.data.entries, call, host)
-    : successor.data;
-  server.successor = { ...successor, data: setting.runner.intern(entries) };
+  const host = hostOf(setting, process, state.nowMs, []);
+  return setting.runner.intern(
+    setting.runner.evaluate(loadScripts().check, process.data.entries, call, host).entries,
+  );
+}
+
+/** Does what `tidelock resume-locks` does. */
+export function resumeLocks(run: Run, index: number): void {
+  const server = run.server(index);
+  if (server.hasLostData || new Set(run.setting.clocksMs).size > 1) run.breaks('lossless-resume');
+  server.master = {
+    ...server.master,
+    data: checkAsNewClient(run, server.master, 'is_alone has_facts is_sweep'),
+  };
+  tamper(run, index, `local KEYS, ARGV = { '${recordKeyOf(run.setting, '')}' }, { 10102 }\n${resumeScript}`);
 }
 
 /** Stops the master, and gives its address to the successor. */

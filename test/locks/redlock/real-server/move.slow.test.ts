@@ -9,7 +9,7 @@ import { buildCommandLine } from '../../../support/cli/command-line.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import { RedisProcess } from '../../../support/redis/redis-process.ts';
 import { until } from '../../../support/until.ts';
-import { MOVE_SCRIPT_OF_0_7 } from '../released/index.ts';
+import { MOVE_SCRIPT_OF_0_7, RELEASES } from '../released/index.ts';
 
 const OPTIONS = { maxTtlMs: 1_000, ttlMs: 1_000 };
 /** Longer than the grace period and the resolution of a server's uptime together. */
@@ -146,3 +146,34 @@ describe.skipIf(!oracleAvailable).each(Object.entries(ANNOUNCEMENTS))(
     });
   },
 );
+
+describe.skipIf(!oracleAvailable)('resume-locks after FAILOVER (needs redis-server)', () => {
+  it.each([
+    ['no client', Redlock],
+    ['no client, for a holder of 0.12', RELEASES['0.12.0'].Redlock],
+    ['a new process', Redlock],
+  ])('ends the pause for good if the new master has seen %s', async (seen, Holder) => {
+    const [old, next] = [await start(), await start()];
+    const isFollowing = async (server: RedisProcess) =>
+      (await server.call('INFO', 'replication')).includes('master_link_status:up');
+    await old.call('CONFIG', 'SET', 'repl-diskless-sync-delay', '0');
+    await next.call('REPLICAOF', '127.0.0.1', String(old.port));
+    await until('the replica to follow', () => isFollowing(next));
+    const client = ioredis(old.port);
+    const locks = new Holder([client]);
+    const held = await locks.acquire('held', { ttlMs: 120_000 });
+    await old.call('FAILOVER');
+    await until('the failover to complete', () => isFollowing(old));
+    const newcomer = new Redlock([ioredis(next.port)]);
+    if (seen === 'a new process') await expect(newcomer.tryAcquire('job')).rejects.toThrow('grace period');
+
+    const { stdout } = await cli.run(['resume-locks', '--url', `redis://127.0.0.1:${next.port}`]);
+    expect(stdout).toContain('Resumed');
+    // The holder only leaves the demoted master now.
+    client.options.port = next.port;
+    await new Promise((resolve) => client.once('ready', resolve).disconnect(true));
+    expect(await locks.using('job', { waitMs: 5_000 }, ({ token }) => token)).toBeGreaterThan(held.token);
+    expect(await newcomer.tryAcquire('held')).toBeUndefined();
+    expect((await held.release()).wasHeld).toBe(true);
+  });
+});

@@ -1,0 +1,37 @@
+/** Checks a server as its first client after a restart or failover would, so that `resume-locks` has a grace period to end. */
+import { RealWorld } from '../../base/world.ts';
+import { layoutArgsOf } from '../../locks/redlock/core/call-prefix.ts';
+import { ReplyTags } from '../../locks/redlock/core/reply-tag.ts';
+import { FAILOVER_OVERLAP_MS, RestartCheck } from '../../locks/redlock/core/restart-check.ts';
+import { loadScripts } from '../../locks/redlock/core/script.ts';
+import { DEFAULT_GRACE_MS } from './pause-record.ts';
+import type { LockServer } from './server.ts';
+
+const CLIENT_ID_BYTES = 8;
+
+export async function noticeLosses(server: LockServer, records: readonly string[]): Promise<void> {
+  const [first] = records;
+  if (first === undefined) return;
+  const world = new RealWorld();
+  // A check stores its own grace period, which must stay that of the application.
+  const graceMs = Number((await server.call(['HGET', first, 'grace'])) ?? DEFAULT_GRACE_MS);
+  const check = new RestartCheck(server.instance, {
+    scripts: loadScripts(),
+    tags: new ReplyTags(world.randomName(CLIENT_ID_BYTES)),
+    layoutArgs: layoutArgsOf({ naming: 'prefixed' }),
+    restartPolicy: {
+      mode: 'record',
+      graceMs,
+      overlapMs: FAILOVER_OVERLAP_MS,
+      isOnlyInstance: true,
+      quarantinesNewServers: false,
+    },
+    setup: '',
+    world,
+    signal: new AbortController().signal,
+    maxProbedRecords: 0,
+    allRecordKeys: () => undefined,
+    onChecked: () => {},
+  });
+  await check.noticeLosses(records);
+}
