@@ -109,6 +109,7 @@ describe('Jest', () => {
         'root.cjs': `${REQUIRE} module.exports = () => visit('root');`,
         'reporter.cjs': `${REQUIRE} module.exports = class { onTestResult() { return visit('reporter'); } };`,
         'transformer.cjs': `${REQUIRE} exports.createTransformer = () => visit('transformer').then(() => ({ process: (code) => ({ code }) }));`,
+        'allow.cjs': `require('tidelock/register').servers.configure({ passthrough: ['127.0.0.1:${port}'] });`,
         'on.js': `${HEAD} withTidelock({});`,
         'off.js': `${HEAD} withTidelock({}, off);`,
         'jest.config.js': `${HEAD} ${config};`,
@@ -147,6 +148,21 @@ describe('Jest', () => {
   ])('prefers the nearest choice to that of %s', async (title, config, others) => {
     expect((await jest(title, config, ['--runInBand'])).real).toEqual([...placesOf('b'), ...others]);
   });
+
+  it.each([
+    ['its main process', '--runInBand', []],
+    ['child processes', '--maxWorkers=2', ['a event']],
+  ])(
+    "applies a test file's passthrough to its environment's setup and teardown in %s",
+    async (title, flag, others) => {
+      const config = "withTidelock({ projects: [{ ...a, setupFiles: ['./allow.cjs'] }, b] })";
+      const visits = await jest(`passthrough ${title}`, config, [flag]);
+      expect(visits.all).toEqual([...placesOf('a'), ...placesOf('b')]);
+      // Nothing awaits these two clients, so they may connect before or after the setup file runs.
+      const awaited = visits.real.filter((place) => place !== 'a constructor' && place !== 'a module');
+      expect(awaited).toEqual([...others, 'a setup', 'a setup file', 'a teardown', 'a test']);
+    },
+  );
 
   it('redirects a global setup that both kinds of project share, and warns', async () => {
     const config = 'withTidelock({ projects: [withTidelock({ ...b, ...root }, off), { ...a, ...root }] })';

@@ -1,4 +1,5 @@
 /** The router of `tidelock/register` and the drop-in modules. It connects clients to the engines in the registry. */
+
 import { RealWorld } from '../../base/world.ts';
 import type { CommandsByName } from '../../embedded/core/command/command-table.ts';
 import type { Core } from '../../embedded/core/core.ts';
@@ -19,6 +20,7 @@ import {
   toAddress,
   toHostAndPort,
 } from '../intercept/base/address.ts';
+import { isPassthroughLent } from '../intercept/base/registration.ts';
 import type { AddressRouter } from '../intercept/base/router.ts';
 import { haveTestsEnded, type TestRealm } from '../intercept/base/test-realm.ts';
 import { createSentinelCommands, createStandaloneCommands, type NodeAddress } from './client-commands.ts';
@@ -102,7 +104,7 @@ export class LocalRouter implements AddressRouter {
   }
 
   isReal(address: Address): boolean {
-    return this.#registry.isReal(address);
+    return this.#registry.isReal(address) || isPassthroughLent(this, address);
   }
 
   /** Callers refuse the client if this returns false. That is recorded, unless a test has stopped the server. */

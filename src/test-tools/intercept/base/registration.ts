@@ -1,4 +1,5 @@
 /** Records the active routers, so that the process-wide hooks know which one to use. */
+import type { Address } from './address.ts';
 import { mainGlobal, oncePerProcess } from './realm.ts';
 import type { AddressRouter, ExclusiveRouter } from './router.ts';
 
@@ -25,6 +26,8 @@ interface Registrations {
   runner?: Registration;
   /** The registration of `--redirect` or of a Vitest worker, which applies wherever no other does. */
   fallback?: Registration;
+  /** Finds the test file whose real servers the runner's code may use too. */
+  findLender?: (() => Registration | undefined) | undefined;
   exclusive?: ExclusiveRouter | undefined;
 }
 
@@ -52,6 +55,32 @@ export function registerRunner(registration: Registration): void {
 
 export function registerFallback(registration: Registration): void {
   processRegistrations.fallback = registration;
+}
+
+/**
+ * Call this before a test file is loaded. It returns a function that runs a callback, during which the test runner's own code
+ * may reach that file's `passthrough` servers. An environment's teardown can then clean up after the tests.
+ */
+export function prepareToLendPassthrough(): (run: () => unknown) => Promise<unknown> {
+  const previousFile = processRegistrations.latest;
+  const findLender = () =>
+    processRegistrations.latest === previousFile ? undefined : processRegistrations.latest;
+  return async (run) => {
+    const outer = processRegistrations.findLender;
+    processRegistrations.findLender = findLender;
+    try {
+      return await run();
+    } finally {
+      processRegistrations.findLender = outer;
+    }
+  };
+}
+
+/** Whether this is the test runner's router, and a test file currently lets it reach the real server at this address. */
+export function isPassthroughLent(router: AddressRouter, address: Address): boolean {
+  const { runner, findLender } = processRegistrations;
+  const lender = findLender?.()?.router;
+  return router === runner?.router && lender !== router && lender?.isReal(address) === true;
 }
 
 /**

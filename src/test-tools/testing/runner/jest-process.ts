@@ -4,6 +4,7 @@
  */
 import { createRequire } from 'node:module';
 import { oncePerProcess } from '../../intercept/base/realm.ts';
+import { prepareToLendPassthrough } from '../../intercept/base/registration.ts';
 import { redirectJestWorker, runnerVariables, withoutRunnerRedirect } from '../redirect.ts';
 import {
   hasOptedOut,
@@ -39,5 +40,6 @@ export function worker(task: { readonly config: JestProject }): unknown {
   const run = () => state.original?.worker(task);
   if (hasOptedOut(task.config) || !isRedirectedProject(task.config)) return withoutRunnerRedirect(run);
   redirectJestWorker(process.env);
-  return run();
+  // This also covers a project that only lists `tidelock/register`, and so doesn't have our runtime.
+  return prepareToLendPassthrough()(run);
 }

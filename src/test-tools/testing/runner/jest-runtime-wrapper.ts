@@ -14,6 +14,8 @@ interface ProjectConfig {
 interface JestEnvironment {
   readonly global: typeof globalThis;
   readonly fakeTimers?: object | null;
+  setup(): unknown;
+  teardown(): unknown;
 }
 
 /**

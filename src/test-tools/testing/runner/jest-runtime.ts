@@ -2,14 +2,21 @@
  * The `runtime` that `withTidelock` gives Jest, so that a preset, `--setupFiles` or a configuration that spreads ours can't
  * remove our setup files or run before them.
  */
+import { prepareToLendPassthrough } from '../../intercept/base/registration.ts';
 import { legacyTimersByGlobal } from '../../intercept/base/test-realm.ts';
 import { announceOverride, prependFile, resolveTidelockFile } from '../runner-config.ts';
 import { createRuntimeWrapper } from './jest-runtime-wrapper.ts';
 
 export function wrapRuntime(userRuntime?: string) {
-  return createRuntimeWrapper(({ setupFiles }, { global, fakeTimers }) => {
+  return createRuntimeWrapper(({ setupFiles }, environment) => {
+    const { global, fakeTimers } = environment;
     putSetupFilesFirst(setupFiles);
     if (fakeTimers) legacyTimersByGlobal().set(global, fakeTimers);
+    const lendPassthrough = prepareToLendPassthrough();
+    for (const name of ['setup', 'teardown'] as const) {
+      const hook = environment[name];
+      environment[name] = () => lendPassthrough(() => hook.call(environment));
+    }
   }, userRuntime);
 }
 
