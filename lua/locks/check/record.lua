@@ -28,6 +28,7 @@
 -- ready                  the process whose start has been dated by the rule of quarantineNewServers
 -- setup                  the setup of the last client that checked the record, after the time since which it has been that
 --                        one, and that client's `checked:` field
+-- identity, asker, quorum   only for warnings about quorums that needn't overlap (identify.lua)
 -- replaces               the last few processes from which a client has come, and for which `since` is known to be right
 -- former                 the process from which the data was last loaded or copied, as `replaces` would name it
 

@@ -62,6 +62,9 @@ export type RecordFields = Partial<Expiring> & {
     | 'replaces'
     | 'former'
     | 'setup'
+    | 'identity'
+    | 'asker'
+    | 'quorum'
     | `checked:${string}`]?: string | undefined;
 };
 

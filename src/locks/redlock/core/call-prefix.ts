@@ -79,6 +79,7 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
       admit: recovery,
       peek: { ...withRecord, needsCheck: true },
       want: { firstKey: 'record', args: [...layout, publish] },
+      identify: { firstKey: 'record', args: layout, isUnbatched: true },
       scan: { firstKey: 'record', args: layout, isUnbatched: true },
       queue: { firstKey: 'record', args: [...layout, publish] },
       // Behind a proxy, a schedule is stored on the shard of its own key.

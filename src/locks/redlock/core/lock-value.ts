@@ -15,17 +15,20 @@ export class LockValues {
   /** A random name for this client. */
   readonly clientId: string;
   readonly #processLabel: string;
+  /** A leading zero in a value's number tells a quorum that the holder uses only one server. */
+  readonly #numberPrefix: string;
   #count = 0;
 
   /** @param processLabel the default label, which names the host and the process */
-  constructor(world: World, processLabel: string) {
+  constructor(world: World, processLabel: string, { hasSingleServer = false } = {}) {
+    this.#numberPrefix = hasSingleServer ? '0' : '';
     this.#processLabel = processLabel;
     this.clientId = world.randomName(CLIENT_ID_BYTES);
   }
 
   /** Returns a name that no client has used before. */
   nextName(): string {
-    return `${this.clientId}-${++this.#count}`;
+    return `${this.clientId}-${this.#numberPrefix}${++this.#count}`;
   }
 
   next(label: string): NewValue {
@@ -45,6 +48,13 @@ export function createValuePattern(): RegExp {
 /** Returns the number in one of this client's values. A later attempt has a larger one. */
 export function sequenceNumberOf(value: string): number {
   return Number(/(\d+)[~@]/.exec(value)?.[1]);
+}
+
+const SINGLE_SERVER_VALUE_PATTERN = new RegExp(String.raw`^r?[0-9a-f]{${2 * CLIENT_ID_BYTES}}-p?0\d+[~@]`);
+
+/** Whether a value comes from a client with only one server. Clients up to 0.12 don't say so. */
+export function isSingleServerValue(value: string): boolean {
+  return SINGLE_SERVER_VALUE_PATTERN.test(value);
 }
 
 /** Returns a lock value without its label. */

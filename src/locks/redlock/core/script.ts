@@ -5,6 +5,7 @@ import admit from '../../../../lua/locks/admit.lua';
 import adopt from '../../../../lua/locks/adopt.lua';
 import check from '../../../../lua/locks/check.lua';
 import extend from '../../../../lua/locks/extend.lua';
+import identify from '../../../../lua/locks/identify.lua';
 import inspect from '../../../../lua/locks/inspect.lua';
 import join from '../../../../lua/locks/join.lua';
 import peek from '../../../../lua/locks/peek.lua';
@@ -28,6 +29,7 @@ const LUA_SOURCES = {
   adopt,
   check,
   extend,
+  identify,
   inspect,
   join,
   peek,

@@ -43,13 +43,30 @@ export function warnIfClientIsWeak({ name, weakness }: Instance, policy: Restart
     );
 }
 
-/** Warns that another client with the same prefix has a setup that this one's can't safely be combined with. */
-export function warnOfOtherSetup(prefix: string, difference: string, remedy: string): void {
+export function warnOfOtherMaxTtl(prefix: string, ownTtlMs: string, otherTtlMs: string): void {
   warnOnce(
     'TIDELOCK_OTHER_SETUP',
-    `Another client with the prefix "${prefix}" is using ${difference}. After a server loses data, two clients may ` +
-      `hold the same lock. Give all of them ${remedy}, or give each application its own prefix. ` +
+    `Another client with the prefix "${prefix}" is using a maxTtlMs of ${otherTtlMs} instead of ${ownTtlMs} ` +
+      '(without the option, it counts as 10000). After a server loses data, two clients may hold the same lock. ' +
+      'Give all of them the same maxTtlMs, or give each application its own prefix. ' +
       'If you are rolling this change out, the warning stops once all processes have it.',
+  );
+}
+
+/** Warns that another client can get a lock without any of the servers that have granted it to this one. */
+export function warnOfOtherServers(prefix: string, difference: string): void {
+  warnOnce(
+    'TIDELOCK_OTHER_SETUP',
+    `Another client with the prefix "${prefix}" ${difference}. Both can hold the same lock at once. Give all processes ` +
+      'the same servers, and add or remove only one per deployment. An Engine in each process is a different server. ' +
+      'If the other client belongs to another application, give that its own prefix.',
+  );
+}
+
+export function warnOfDuplicateServer(names: readonly string[]): void {
+  warnOnce(
+    'TIDELOCK_OTHER_SETUP',
+    `${names.toSorted().join(' and ')} are the same server, so one failure costs two votes. Pass one client for each Redis server.`,
   );
 }
 

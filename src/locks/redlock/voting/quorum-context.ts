@@ -14,7 +14,6 @@ import { TokenHints } from '../fence/token-hint.ts';
 import { DEFAULT_LIMITS, type Limits } from '../instance/limit.ts';
 import { type BatcherOptions, RequestBatcher } from '../instance/request-batcher.ts';
 import { RequestMerger } from '../instance/request-merger.ts';
-import { encodeSetup } from '../instance/setup.ts';
 import { instanceTimeoutOf, type RedlockOptions, resolveSettings, type Settings } from '../option.ts';
 import { Cancellations } from '../scheduling/cancellation.ts';
 import { EndOfTickQueue } from '../scheduling/end-of-tick-queue.ts';
@@ -22,6 +21,7 @@ import { SharedTimer } from '../scheduling/shared-timer.ts';
 import { Throttle } from '../scheduling/throttle.ts';
 import { EventReporter } from '../telemetry/event-reporter.ts';
 import { InstanceSelector } from './instance-selector.ts';
+import { OverlapCheck } from './overlap-check.ts';
 
 /** Internal settings. Tests turn the safety measures off, or scale them to short TTLs. */
 export interface Safeguards extends RoundSafeguards {
@@ -55,6 +55,8 @@ export interface QuorumContext {
   /** The indexes of all instances. */
   readonly allInstances: readonly number[];
   readonly instanceSelector: InstanceSelector;
+  /** Undefined for a single server. */
+  readonly overlapCheck: OverlapCheck | undefined;
   readonly endOfTick: EndOfTickQueue;
   readonly endOfTurn: EndOfTickQueue;
   /** Cancels acquisitions. */
@@ -86,7 +88,8 @@ export function buildContext(
   assertDistinct(instances);
   if (settings.waitForDisk) assertSupportsWaitForDisk(instances);
   const safeguards = safeguardsOf(settings, without);
-  const restartPolicy = restartPolicyOf(settings, { ...safeguards, isAlone: instances.length === 1 });
+  const isAlone = instances.length === 1;
+  const restartPolicy = restartPolicyOf(settings, { ...safeguards, isAlone });
   const endOfTick = new EndOfTickQueue();
   const sharedTimer = new SharedTimer(settings.world);
   const merger = new RequestMerger();
@@ -95,8 +98,7 @@ export function buildContext(
   const prefixOptions = prefixOptionsOf(settings, forBatchers.layout, restartPolicy);
   const callPrefixes = createCallPrefixes(prefixOptions, 'PUBLISH');
   const clusterCallPrefixes = createCallPrefixes(prefixOptions, 'SPUBLISH');
-  const setup = encodeSetup({ ...settings, servers: instances.map(({ name }) => name) });
-  const values = new LockValues(settings.world, settings.processLabel);
+  const values = new LockValues(settings.world, settings.processLabel, { hasSingleServer: isAlone });
   const tags = new ReplyTags(values.clientId);
   const batchers = instances.map((instance, instanceIndex) => {
     return new RequestBatcher(instance, {
@@ -106,7 +108,7 @@ export function buildContext(
       slots: safeguards.slots,
       keyPrefix: safeguards.keyPrefix,
       restartPolicy,
-      setup,
+      setup: String(settings.protectedTtlMs),
       ...forBatchers,
       callPrefixes: instance.isCluster === true ? clusterCallPrefixes : callPrefixes,
       prefix: settings.prefix,
@@ -122,7 +124,7 @@ export function buildContext(
     });
   });
   const isStalled = () => batchers.filter(({ health }) => health.isStalled).length > quorum.mayBeSilent;
-  return {
+  return withOverlapCheck({
     settings,
     quorum,
     batchers,
@@ -141,7 +143,15 @@ export function buildContext(
     reporter: new EventReporter(settings.telemetry),
     safeguards,
     restartPolicy,
-  };
+  });
+}
+
+function withOverlapCheck(context: Omit<QuorumContext, 'overlapCheck'>): QuorumContext {
+  const { batchers, quorum, values, settings, restartPolicy, cancellations } = context;
+  const { prefix, world } = settings;
+  const maySendInBackground = () => restartPolicy.mode !== 'nothing' && !cancellations.isClosed;
+  const params = { batchers, quorum, clientId: values.clientId, prefix, world, maySendInBackground };
+  return { ...context, overlapCheck: batchers.length > 1 ? new OverlapCheck(params) : undefined };
 }
 
 function prefixOptionsOf(

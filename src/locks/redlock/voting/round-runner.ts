@@ -102,6 +102,7 @@ export class RoundRunner implements TimedOperation, GrantOwner {
     // During a grace period, a server extends locks but grants none.
     if (this.#params.request.isAcquisition) this.#healthOf(instance).onVote(vote);
     this.#countVote(instance, vote, false);
+    this.#context.overlapCheck?.onAnswer(answer, instance, this.lease.since.monotonicMs);
   };
 
   constructor(context: QuorumContext, params: RoundParams, ballot = new Ballot(context, params)) {

@@ -262,6 +262,7 @@ export class RunningProcess {
     const monotonicMs = () => this.#monotonicMs();
     const nowMs = () => EPOCH_MS + Math.floor((this.nowMs - this.#hiddenMs.wall) * rate);
     return {
+      isSimulated: true,
       nowMs,
       nowMicros: () => 1_000 * nowMs() + index,
       monotonicMs,

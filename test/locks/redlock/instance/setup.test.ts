@@ -56,17 +56,6 @@ it.each([
 });
 
 it.each([
-  [[0, 3, 4], 'node-1, node-4, node-5 instead of node-1, node-2, node-3'],
-  [[0, 1, 2, 3, 4], 'node-1, node-2, node-3, node-4, node-5 instead of node-1, node-2, node-3'],
-])('a quorum warns at its next check if another has started on the servers %j', async (servers, text) => {
-  const { start, reconnect, warnings } = fixture();
-  await start([0, 1, 2]);
-  await (await start(servers, { restart: 'disk', quorum: servers.length === 3 ? 2 : 3 })).close();
-  await reconnect();
-  expect(warnings()).toEqual([expect.stringContaining(text)]);
-});
-
-it.each([
   ['a maxTtlMs', [0], { maxTtlMs: 60_000 }, [0]],
   ['a quorum', [0, 1, 2, 3, 4], {}, [0, 1, 2]],
 ])("there is no warning about %s that isn't used any more", async (_, oldServers, options, servers) => {

@@ -2,9 +2,10 @@
 import type { NewValue } from '../../../../src/locks/redlock/core/lock-value.ts';
 import { admitArgsOf } from '../../../../src/locks/redlock/core/recovery-plan.ts';
 import * as build from '../../../../src/locks/redlock/core/request.ts';
+import { identifyRequest } from '../../../../src/locks/redlock/voting/overlap-check.ts';
 import * as spec from '../lock.ts';
 import { line, scan, schedule } from '../queue.ts';
-import { type Admission, admit, inspect } from '../restart.ts';
+import { type Admission, admit, identify, inspect } from '../restart.ts';
 import type { Reply, Resource, Server } from '../state.ts';
 import { type Draw, PERMIT_WAITERS, WAITERS } from './draw.ts';
 import { keysOf, lineKeysOf, scheduleKeyOf } from './encode.ts';
@@ -241,5 +242,10 @@ export const REQUESTS = {
     { script: 'inspect', keys: [], args: [value] },
     (server) => inspect(server, value),
   ]),
+  identify: kind(0, ({ value }, draw) => {
+    const list = { readAtMs: draw.state.nowMs, mayBeSilent: 1, identities: ['x', 'y', value] };
+    const request = identifyRequest(value, draw.pick([list, undefined]));
+    return [request, (server) => identify(server, value, request.args[1]!)];
+  }),
   admit: (draw) => admission(drawAdmission(draw)),
 } satisfies Record<string, Drawer>;
