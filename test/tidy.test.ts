@@ -132,6 +132,8 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
     'each entry belongs to one async context, and names its fence',
   'locks/redlock/fence/transaction/transaction-log.ts runningCallbacks':
     'each entry belongs to one async context, and must see the transactions of all fences',
+  'locks/redlock/hold/abandoned-callbacks.ts abandonedCallbacks':
+    "only delays releases after a drain has timed out, because one Redlock's callback can be nested in another's lock",
   'locks/redlock/hold/scope.ts lockScopes':
     'the async context, in which each Redlock only looks for its own locks',
   'locks/node-redlock/plain-quorum.ts known': "one entry for each set of the user's clients, held weakly",
