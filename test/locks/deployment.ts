@@ -1,11 +1,11 @@
 /**
- * Servers and client processes for the property tests of clock drift and failover. Each server is an `Engine`, each
- * client is a `Redlock`, and each has its own clock, which follows one manual true time.
+ * Servers and client processes for the property tests of clock drift, failover and changing servers. Each server is an `Engine`,
+ * each client is a `Redlock`, and each has its own clock, which follows one manual true time.
  *
  * Every grant is checked against the two safety properties: no other client holds the lock, and its fencing token is
  * the largest so far. Readers are only compared with writers.
  *
- * This file and those two tests use only the public API, so you can copy them into your own project.
+ * This file and those three tests use only the public API, so you can copy them into your own project.
  */
 import assert from 'node:assert';
 import {
@@ -57,6 +57,8 @@ export interface MachineSetup {
   readonly offsetMs?: number;
   /** For a client, the time that replies and messages take to reach it. */
   readonly latencyMs?: number;
+  /** For a client, the indexes of the servers that it takes locks on. The default is all. */
+  readonly servers?: readonly number[];
 }
 
 /** One step of a run. fast-check prints its description in a counterexample. */
@@ -202,7 +204,8 @@ export class Client {
     this.clock = deployment.createClock(setup);
     this.connections = deployment.servers.map((server) => server.connect({ latencyMs }));
     this.#rate = rate;
-    this.#locks = new Redlock(this.connections, { ...deployment.options, clock: this.clock });
+    const listed = setup.servers?.map((index) => this.connections[index]!) ?? this.connections;
+    this.#locks = new Redlock(listed, { ...deployment.options, clock: this.clock });
     this.#deployment = deployment;
   }
 
@@ -246,6 +249,12 @@ export class Client {
     this.#waiting?.abort();
     this.#lock?.release().catch(this.#deployment.onError);
     this.#lock = undefined;
+  }
+
+  /** Stops the process for good. */
+  close(): Promise<void> {
+    this.release();
+    return this.#locks.close();
   }
 
   /** Moves to the current masters, as far as it can reach them. */

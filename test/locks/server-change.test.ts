@@ -1,0 +1,81 @@
+/**
+ * Property: if each rolling deployment adds or removes one server, the lock never has two holders, and its fencing tokens
+ * increase. This is Raft's rule for membership changes: a majority of the old list always overlaps one of the new list.
+ *
+ * The danger is an old and a new process that each reach other servers. So in every rollout, both ask for the lock across
+ * a partition. `Deployment` checks the two safety properties at every grant.
+ */
+import * as fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { Client, Deployment, FIXED_SEED, findCounterexample, runParameters } from './deployment.ts';
+
+const SERVERS = [0, 1, 2, 3, 4];
+/** A server that joins a quorum first waits for a grace period of 10 s. */
+const JOIN_MS = 15_000;
+const TTL_MS = 5_000;
+
+/** The servers that only the old process can reach. The new one reaches only the others. */
+const partition = fc.subarray(SERVERS);
+
+async function contend(deployment: Deployment, oldSide: readonly number[], isOldFirst: boolean) {
+  const [old, updated] = deployment.clients as [Client, Client];
+  deployment.cutOff(
+    [old],
+    SERVERS.filter((server) => !oldSide.includes(server)),
+  );
+  deployment.cutOff([updated], oldSide);
+  for (const client of isOldFirst ? [old, updated] : [updated, old]) {
+    void client.acquire({ ttlMs: TTL_MS, waitMs: 1_000 });
+    await deployment.pass(1_000);
+  }
+  for (const client of [old, updated]) {
+    client.rejoin();
+    client.release();
+  }
+  await deployment.pass(TTL_MS);
+}
+
+/** @param changes how many servers each deployment adds or removes */
+function locksAreCorrect(changes: number) {
+  const rollout = fc.record({
+    toggled: fc.subarray(SERVERS, { minLength: changes, maxLength: changes }),
+    contests: fc.array(fc.tuple(partition, fc.boolean()), { minLength: 1, maxLength: 3 }),
+  });
+  const runs = fc.tuple(
+    fc.subarray(SERVERS, { minLength: 1 }),
+    fc.array(rollout, { minLength: 1, maxLength: 3 }),
+  );
+  return fc.asyncProperty(fc.noBias(runs), async ([first, rollouts]) => {
+    let servers = first;
+    const deployment = new Deployment(
+      SERVERS.map(() => ({})),
+      [{ servers }],
+      {},
+    );
+    await deployment.run([]);
+    for (const { toggled, contests } of rollouts) {
+      servers = SERVERS.filter((server) => servers.includes(server) !== toggled.includes(server));
+      fc.pre(servers.length > 0);
+      const updated = new Client(deployment, { servers });
+      deployment.clients.push(updated);
+      await deployment.expectGrant(updated, JOIN_MS);
+      await deployment.pass(JOIN_MS);
+      for (const contest of contests) await contend(deployment, ...contest);
+      await deployment.time.advanceUntil(deployment.clients.shift()!.close());
+      // The manual asks for one lock between deployments, which carries the last token over to the new list.
+      await deployment.expectGrant(updated, JOIN_MS);
+    }
+  });
+}
+
+const parameters = runParameters(10);
+
+it('a lock has one holder and increasing tokens if each deployment adds or removes one server', () =>
+  fc.assert(locksAreCorrect(1), parameters));
+
+it('the property fails if a deployment changes two servers', async () => {
+  const { message } = await findCounterexample(
+    fc.assert(locksAreCorrect(2), { ...parameters, seed: FIXED_SEED, endOnFailure: true }),
+  );
+  expect(message).toBe('two clients hold the lock');
+});
