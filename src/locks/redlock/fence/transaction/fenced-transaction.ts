@@ -18,16 +18,16 @@ interface Entered<Tx> {
 type Phase<T> =
   | { readonly kind: 'running' }
   | { readonly kind: 'rejected'; readonly mark: Mark }
-  /** The callback has returned, but the transaction can't commit. */
-  | { readonly kind: 'aborted'; readonly error: unknown }
-  | { readonly kind: 'committing'; readonly value: T };
+  /** The callback has returned. `abortError` is set if the transaction then turned out to be aborted or over. */
+  | { readonly kind: 'returned'; readonly value: T; readonly abortError?: unknown };
 
 export class FencedTransaction<Tx, T> {
   readonly #entered: Entered<Tx>;
   readonly #work: (tx: Tx) => MaybeAsync<T>;
   /** The user's `transaction` function may retry, which resets the phase. */
   #phase: Phase<T> = { kind: 'running' };
-  #hasTriedToCommit = false;
+  /** A failure is only reported as a rollback if no commit has been allowed, and none is allowed afterwards. */
+  #commit: 'undecided' | 'allowed' | 'forbidden' = 'undecided';
 
   constructor(entered: Entered<Tx>, work: (tx: Tx) => MaybeAsync<T>) {
     this.#entered = entered;
@@ -46,7 +46,8 @@ export class FencedTransaction<Tx, T> {
       return this.#explainFailure(error);
     }
     const phase = this.#phase;
-    if (phase.kind === 'committing') return { kind: 'committed', value: phase.value };
+    // With Knex, a callback may commit by itself, which makes the last check fail.
+    if (phase.kind === 'returned') return { kind: 'committed', value: phase.value };
     const error = createTransactionError();
     return phase.kind === 'rejected' ? this.#explainFailure(error) : { kind: 'unknown', error };
   }
@@ -73,14 +74,16 @@ export class FencedTransaction<Tx, T> {
   }
 
   #prepareCommit(tx: Tx, value: T): MaybeAsync<void> {
+    this.#phase = { kind: 'returned', value };
     const commit = () => {
-      this.#phase = { kind: 'committing', value };
-      this.#hasTriedToCommit = true;
+      if (this.#commit === 'forbidden')
+        throw new Error("the fence's transaction function has already failed");
+      this.#commit = 'allowed';
     };
     const check = this.#entered.table.assertCanCommit(tx);
     if (!isThenable(check)) return commit();
     return Promise.resolve(check).then(commit, (error: unknown) => {
-      this.#phase = { kind: 'aborted', error };
+      this.#phase = { kind: 'returned', value, abortError: error };
       // postgres.js recognises the driver's error, and throws the one that the callback has caught instead.
       throw error;
     });
@@ -88,11 +91,12 @@ export class FencedTransaction<Tx, T> {
 
   async #explainFailure(thrown: unknown): Promise<FailedTransaction> {
     const phase = this.#phase;
+    if (this.#commit === 'undecided') this.#commit = 'forbidden';
     let error = thrown;
     if (phase.kind === 'rejected')
       error = await this.#explainRejection(phase.mark).catch((failure: unknown) => failure);
-    if (phase.kind === 'aborted' && phase.error === thrown) error = createAbortedError(thrown);
-    if (this.#hasTriedToCommit) return { kind: 'unknown', error };
+    if (phase.kind === 'returned' && phase.abortError === thrown) error = createAbortedError(thrown);
+    if (this.#commit === 'allowed') return { kind: 'unknown', error };
     return {
       kind: phase.kind === 'rejected' && error instanceof StaleToken ? 'refused' : 'rolled-back',
       error,

@@ -141,6 +141,18 @@ describe('the outcome of fence.using', () => {
     },
   );
 
+  it("is a transaction function's timeout, after which that transaction can't commit", async () => {
+    const { call, glue, pause, transaction, write } = createService();
+    const result = await call({}, (entry) => {
+      const timeout = pause(500).then(() => Promise.reject('timed out'));
+      transaction.mockImplementationOnce((work) =>
+        Promise.race([glue.transaction(work, undefined), timeout]),
+      );
+      return entry.transaction((tx) => pause(3_000).then(() => write(tx)));
+    });
+    expect(result).toMatchObject({ value: 'timed out', writes: 0 });
+  });
+
   it('is unknown if the driver repeats a transaction that has committed, and the fence rejects that', async () => {
     const { call, glue, takeOver, transaction, write } = createService();
     const result = await call({ retries: 3 }, (entry) => {

@@ -294,6 +294,17 @@ describe.runIf(hasPostgres && isInstalled('prisma', 'mariadbd'))("the manual's s
         () => stack.glue,
       );
 
+    if (name === 'Knex')
+      it('lets the callback commit by itself', async () => {
+        const entry = await transactionFence(stack.glue).enter(await acquire());
+        const result = await entry.transaction(async (tx) => {
+          await stack.glue.query(WRITE, tx);
+          await (tx as { commit(): Promise<void> }).commit();
+          return 7;
+        });
+        expect([result, await servers[dialect].select('SELECT * FROM ledger')]).toEqual([7, [{ amount: 1 }]]);
+      });
+
     if (name === 'Prisma' || name === 'Drizzle')
       it("reads the table through the manual's schema", async () => {
         await transactionFence(stack.glue).enter(await acquire());
