@@ -3,11 +3,11 @@
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
 -- KEYS[2]      the client's witness key (part/witness.lua)
 -- ARGV[3..]    the client's options and memory: see check/client.lua
--- Returns      `needs-facts - id since` if the client must look up facts and ask again. Otherwise these words, with `-` for
---              an empty one: `checked`; how scripts can detect a restart (witness, id, both or none); the server's ID;
---              `since`; 1 if a grace period has just begun, or else 0; the time left in it; the node and its term; the
---              eviction policy; the cluster's epoch; the reason (check/reasons.lua), for the transcripts; and a different
---              setup that another client is using
+-- Returns      `needs-facts - id since` if the client must look up facts and ask again, or `needs-slots` if it must first
+--              check the hash slots that it knows. Otherwise these words, with `-` for an empty one: `checked`; how scripts
+--              can detect a restart (witness, id, both or none); the server's ID; `since`; 1 if a grace period has just
+--              begun, or else 0; the time left in it; the node and its term; the eviction policy; the cluster's epoch; the
+--              reason (check/reasons.lua), for the transcripts; and a different setup that another client is using
 --- @include "part/head"
 --- @include "check/client"
 --- @include "check/server"
@@ -39,6 +39,8 @@ server.change = change_of(server, record, client)
 local grace = plan_grace(server, record, client)
 if client.is_sweep and not grace.is_lengthened and not server.change then
   return tagged('checked - - - 0 0 - - - - -')
+elseif needs_slots(server, client, grace) then
+  return tagged('needs-slots')
 end
 
 write_grace(server, record, client, grace)

@@ -16,6 +16,13 @@ local function plan_grace(server, record, client)
   return grace
 end
 
+-- Whether a grace period would only start because the node is new to the client. Its failover may be long past, which the
+-- record of another slot would show.
+local function needs_slots(server, client, grace)
+  local is_guess = grace.reason == 'lost_slots' and not server.change and not find_node(client, server.node_term .. '=')
+  return client.can_check_slots and grace.is_lengthened and is_guess
+end
+
 local function advance_tokens(server, record)
   local token = math.max(record.high_token or 0, token_at(server.now))
   set(record, 'high', token)

@@ -11,7 +11,7 @@ const REPLIES = {
   acquire: 'granted held released amnesiac quarantined unrecovered unchecked',
   adopt: 'granted lost released quarantined',
   extend: 'extended lost contested unchecked',
-  check: 'checked needs-facts',
+  check: 'checked needs-facts needs-slots',
   inspect: 'voting amnesiac quarantined unrecovered',
   retire: 'retired unchanged',
   admit: 'admitted unchanged',

@@ -21,6 +21,8 @@ export interface Knowledge {
   /** The cluster's epoch before its first reconnect. */
   epoch: number;
   hasLostANode: boolean;
+  /** Whether it can check other hash slots, which may show that a node's grace period is over. */
+  canCheckSlots: boolean;
   ageMs: number;
   /** How long ago it last lost its connection, if it knows. */
   disconnectedMs: number | undefined;
@@ -272,6 +274,14 @@ export function check(server: Server, knowledge: Knowledge): Reply {
   if (isSweep && !isLengthened && change === 'none') {
     server.record = stored;
     return ['checked', '-', '-', '-', 0, 0, '-', '-', '-', '-', '-'];
+  }
+  const knowsTerm = knowledge.nodes.some(
+    ({ node, id, secondId }) => node === now.node && `${id}/${secondId}` === now.term,
+  );
+  const isGuess = reason?.name === 'lost_slots' && change === 'none' && !knowsTerm;
+  if (knowledge.canCheckSlots && isLengthened && isGuess) {
+    server.record = stored;
+    return ['needs-slots'];
   }
 
   if (isLengthened) record.mark = stored.mark;

@@ -3,6 +3,7 @@ import { Cluster } from 'ioredis';
 import { createCluster } from 'redis';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
+import { resumeLocks } from '../../../../src/cli/lock/pause.ts';
 import { slotOf } from '../../../../src/client/hash-slot.ts';
 import { Redlock, type RedlockOptions, redisFence, StaleToken } from '../../../../src/redlock.ts';
 import { clusterAvailable, type RedisCluster, startCluster } from '../../../support/redis/redis-cluster.ts';
@@ -114,6 +115,26 @@ describe.skipIf(!clusterAvailable)('a cluster of six nodes (needs redis-server a
     const next = await waiting;
     expect(next.token).toBeGreaterThan(lock.token);
     await next.release();
+  });
+
+  it("doesn't pause again for a process that only notices CLUSTER FAILOVER after its pause", async () => {
+    const prefix = 'planned:';
+    const masterOf = (name: string) => cluster.masterOf(slotOf(name));
+    const old = await masterOf('known');
+    const unused: string[] = [];
+    for (const name of RESOURCES) if ((await masterOf(name)) === old) unused.push(name);
+    const running = [ioredis({ prefix }), await nodeRedis({ prefix })];
+    for (const locks of running) await locks.using('known', () => {});
+    const replication = () => old.call('INFO', 'replication');
+    await until('the replica to follow', async () => (await replication()).includes('state=online'));
+    const port = Number(/port=(\d+)/.exec(await replication())?.[1]);
+    await cluster.servers.find((server) => server.port === port)?.call('CLUSTER', 'FAILOVER');
+    await until('the failover to complete', async () =>
+      (await replication()).includes('master_link_status:up'),
+    );
+    await resumeLocks({ url: [`redis://127.0.0.1:${port}`], prefix, authWarning: false });
+    for (const [index, locks] of running.entries())
+      expect(await locks.using(unused[index]!, { waitMs: 10_000 }, () => 'granted')).toBe('granted');
   });
 
   it("keeps granting locks in other slots when a master dies, and in its slots after the replica's grace period", async () => {

@@ -6,7 +6,7 @@ import { encodeInfo } from './encode.ts';
 
 /** A client that knows nothing that would start a grace period. */
 export const NEW_CLIENT: Knowledge = {
-  ...{ overlapMs: 15_000, isFirstCheck: false, isSweep: false },
+  ...{ overlapMs: 15_000, isFirstCheck: false, isSweep: false, canCheckSlots: false },
   ...{ hasJustReconnected: false, last: undefined, facts: { hasInfo: true, syncedId: undefined } },
   ...{ nodes: [], epoch: 0, hasLostANode: false, ageMs: 0, disconnectedMs: undefined, setup: '10000' },
 };
@@ -38,6 +38,7 @@ export function drawKnowledge(draw: Draw, host: Host): Knowledge {
     nodes: hasNodes ? Array.from({ length: draw.pick([1, 2]) }, drawNode) : [],
     epoch: draw.pick([0, 1, 2]),
     hasLostANode: draw.chance(0.4),
+    canCheckSlots: draw.chance(0.4),
     ageMs: Math.max(0, draw.near([0, 1_000 * (host.uptimeS - 1), 100_000])),
     setup: draw.pick(['10000', '10000', '60000', '10000,a,b,c', '']),
     disconnectedMs: draw.chance(0.3)
@@ -63,6 +64,7 @@ export function encodeKnowledge(
     is_sweep: knowledge.isSweep,
     has_reconnected: knowledge.hasJustReconnected,
     has_lost_a_node: knowledge.hasLostANode,
+    can_check_slots: knowledge.canCheckSlots,
     has_facts: facts !== undefined,
   };
   const terms = nodes.map(
