@@ -46,7 +46,7 @@ export function renderLockSetups(): string {
     generatedNotice('test/locks/redlock/setups/table.ts'),
     '# Supported lock setups',
     'These setups are tested on real servers. You can combine the values freely, except as listed below. The tests contain every *pair* of ' +
-      'values, and check that a lock has one holder, that locks are granted again [in time](../reference/grace-period.md#how-long-it-lasts), that a writer among readers is served, and that ' +
+      'values, and check that a lock has one holder, that locks are granted again [in time](locks-in-production.md#restarts-failovers-and-other-operations), that a writer among readers is served, and that ' +
       'no lock is left behind. To run them in a clone of the repository, use `npm run soak -- lock-setups`.',
     table(
       ['', 'Tested'],
