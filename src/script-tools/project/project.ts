@@ -286,8 +286,8 @@ export function checkExactScript(script: EmbeddedScript): EmbeddedScript {
   const { name, escapePlaces } = assertNoDynamicFragments(script);
   for (const place of new Set(escapePlaces.map(({ file, line }) => `${file}:${line}`)))
     console.error(
-      `Warning: ${place}: other code could change a value that ${name || 'the script'} depends on. Using its declared value. ` +
-        'If it is an object or array that never changes, declare it with "as const" or Object.freeze(). Otherwise, pass the value in ARGV.',
+      `Warning: ${place}: this code could change a value that ${name || 'the script'} depends on. Using its declared value. ` +
+        'If the value does change, pass it in ARGV. If not, move it to a const of its own, or protect an object that you pass on with "as const" or Object.freeze().',
     );
   return script;
 }

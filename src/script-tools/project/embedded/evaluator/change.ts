@@ -10,8 +10,10 @@ export interface Change {
   /** A `write` replaces the value at `path`. An `escape` hands it to other code, and a `call` runs an array mutator on it. */
   readonly kind: 'write' | 'escape' | 'call';
   readonly path: Path;
-  /** The place to warn about. Only an escape has one, and a change that probably concerns another object. */
+  /** The place to warn about. Only a possible change has one: a certain change refuses the script. */
   readonly place?: FilePlace;
+  /** The place of a change under a computed key. It certainly changes the object, but only possibly a given property. */
+  readonly computedKeyPlace?: FilePlace;
   /** The call that receives an escaping value as an argument. */
   readonly call?: Call | undefined;
 }
@@ -33,7 +35,7 @@ export function applyChanges(value: Value, changes: readonly Change[], evaluator
   const possible = changes.filter(({ kind }) => kind !== 'escape' || checked.immutability !== 'deep');
   return {
     ...checked,
-    getMember: (name) => applyChanges(checked.getMember(name), narrowChanges(possible, name), evaluator),
+    getMember: (name) => applyChanges(checked.getMember(name), narrowToProperty(possible, name), evaluator),
   };
 }
 
@@ -50,6 +52,21 @@ export function narrowChanges(changes: readonly Change[], name: string): readonl
       path: change.path.slice(1),
       call: change.path.length > 0 ? change.call : undefined,
     }));
+}
+
+/** Like `narrowChanges`, but a change under a computed key becomes a warning, because it may mean another property. */
+export function narrowToProperty(changes: readonly Change[], name: string): readonly Change[] {
+  const weakened = changes.map((change) => {
+    const { path, computedKeyPlace: place } = change;
+    return place !== undefined && path.length > 0 && path[0] === undefined ? { place, ...change } : change;
+  });
+  return narrowChanges(weakened, name);
+}
+
+export function mutationAt({ file }: SourceModule, use: TokenPosition, change: Change): Change {
+  return change.path.includes(undefined)
+    ? { ...change, computedKeyPlace: file.positionOf(offsetOf(use)) }
+    : change;
 }
 
 export const prefixChanges = (path: Path, changes: readonly Change[]): readonly Change[] =>

@@ -20,7 +20,14 @@ import {
   readAccess,
 } from './access.ts';
 import { isBinding, shadowsDeclaration } from './binding.ts';
-import { type Change, isMutation, narrowChanges, pickWorstChange, REPLACED, weakenChange } from './change.ts';
+import {
+  type Change,
+  isMutation,
+  narrowToProperty,
+  pickWorstChange,
+  REPLACED,
+  weakenChange,
+} from './change.ts';
 import { mayRunBefore, runsOnLoad } from './execution-order.ts';
 import { findChangesAt } from './mutation.ts';
 import { readKey } from './object-literal.ts';
@@ -163,7 +170,7 @@ export function findHolderChange(
     const escaped = changes.find((change) => change.kind === 'escape' && change.path.length < path.length);
     const namesakes = escaped ? module.findWord(path.at(-1) ?? '').filter(isProperty) : [];
     return (
-      pickWorstChange(path.reduce(narrowChanges, changes).filter(replaces)) ??
+      pickWorstChange(path.reduce(narrowToProperty, changes).filter(replaces)) ??
       (findOtherChanges(module, namesakes, -1).some(replaces) ? escaped : undefined)
     );
   }
@@ -242,7 +249,7 @@ function findPropertyChanges(
   const ownerWrites = ownerUses.flatMap(findChanges).filter((each) => isWrite(each) && each.path.length > 0);
   return [
     ...uses.filter(isProperty).flatMap(findChanges),
-    ...(name.startsWith('#') ? [] : narrowChanges(ownerWrites, name)),
+    ...(name.startsWith('#') ? [] : narrowToProperty(ownerWrites, name)),
   ];
 }
 

@@ -35,6 +35,7 @@ import {
   type Change,
   escapeAt,
   isMutation,
+  mutationAt,
   narrowChanges,
   prefixChanges,
   reachesContents,
@@ -61,22 +62,22 @@ export function findChangesAt(
   access = readAccess(module, use),
 ): readonly Change[] {
   const { tokens, start, end, path } = access;
-  if (isAssigned(access)) return [{ kind: 'write', path }];
+  if (isAssigned(access)) return [mutationAt(module, use, { kind: 'write', path })];
   if (textOf(tokens[end]) === '(') {
     if (path.length === 0 || READING_METHODS.test(path.at(-1) ?? '')) return [];
     const receiver = path.slice(0, -1);
     const throughThis = followThis(module, receiver, aliases);
     if (path.at(-1) === undefined) return [escapeAt(module, use, receiver), ...throughThis];
     return MUTATING_METHODS.test(path.at(-1) ?? '')
-      ? [{ kind: 'call', path: receiver }, ...throughThis]
+      ? [mutationAt(module, use, { kind: 'call', path: receiver }), ...throughThis]
       : throughThis;
   }
   const before = textOf(tokens[start - 1]) ?? '';
   const call = findCall(access);
-  if (call?.argumentIndex === 0 && WRITING_FUNCTIONS.test(call.callee)) {
-    const key = textOf(tokens[end + 2]) === ',' ? readLiteralKey(module, tokens[end + 1]) : undefined;
-    return [{ kind: 'write', path: [...path, key] }];
-  }
+  if (call?.argumentIndex === 0 && WRITING_FUNCTIONS.test(call.callee))
+    return listWrittenKeys(module, access, call).map((key) =>
+      mutationAt(module, use, { kind: 'write', path: [...path, key] }),
+    );
   if (
     /^(?:typeof|in|!|[!=]==?)$/.test(before) ||
     /^(?:[!=]==?|\?|&&|instanceof)$/.test(textOf(tokens[end]) ?? '') ||
@@ -110,6 +111,23 @@ export function findChangesAt(
     isCopied ? escapeAt(module, use, [...path, undefined]) : { ...escapeAt(module, use, path), call },
     ...followEscape(module, access, call, aliases).filter(isMutation),
   ];
+}
+
+/** Lists the properties that one of the `WRITING_FUNCTIONS` sets on its first argument. `undefined` is a computed one. */
+function listWrittenKeys(module: SourceModule, { tokens, start }: Access, { callee }: Call): Path {
+  const [, ...others] = listItemStarts(tokens, findEnclosingBracket(tokens, start));
+  const endsArgument = (index: number): boolean => /^[,)]$/.test(textOf(tokens[index]) ?? '');
+  if (callee !== 'Object.assign' && callee !== 'Object.defineProperties')
+    return others
+      .slice(0, 1)
+      .map((key) => (endsArgument(key + 1) ? readLiteralKey(module, tokens[key]) : undefined));
+  return others.flatMap((source) => {
+    if (textOf(tokens[source]) !== '{' || !endsArgument(indexAfterClosingBracket(tokens, source)))
+      return [undefined];
+    return listItemStarts(tokens, source).map((key) =>
+      /^[:,}]$/.test(textOf(tokens[key + 1]) ?? '') ? readKey(tokens[key]!, module) : undefined,
+    );
+  });
 }
 
 /** Follows a value into a parameter, a loop variable, an assignment's target, or the literal around it. Other code may reach it too. */

@@ -70,7 +70,7 @@ it.each([
   'let N = 1; N++; const S = «N»;',
   "const P = { a: 'b', ...overrides }; const S = «P.a»;",
   "const P = { a: 'b' }; P.a = read(); const S = «P.a»;",
-  "const P = { a: 'b' }; Object.assign(P, env); const S = «P.a»;",
+  "const P = { a: 'b' }; Object.assign(P, { a: env.a }); const S = «P.a»;",
   "const P = ['a']; P.push(more); const S = «P.join(':')»;",
   "const S = «['a', 'b'].join()»;",
   "let S = «'a'»; if (isLoud) S += 'redis.log(1, 1)';",

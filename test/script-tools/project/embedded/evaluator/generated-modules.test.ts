@@ -72,7 +72,7 @@ const OWNER_WRITES = [
   ...[
     'delete @',
     "¤['P'] = 7",
-    "¤['p'.toUpperCase()] = 7",
+    "Object.assign(¤, exports.options, { other: 1, 'P': 7 })",
     '(¤).P = 7',
     'Object.assign(¤, { P: 7 })',
     "Reflect.set(¤, 'P', 7)",
@@ -93,6 +93,18 @@ const OWNER_WRITES = [
   '{ const set = (target = ¤) => { target.P = 7; }; set(); }',
   '{ const set = (box) => { box.it.P = 7; }; set({ it: ¤ }); }',
 ];
+/** These write a property whose name the evaluator doesn't know, so they may or may not change `P`. */
+const POSSIBLE_WRITES = [
+  "¤['p'.toUpperCase()] = 7",
+  "for (const name of ['other']) ¤[name] = 7",
+  'delete ¤[exports.name]',
+  'Object.assign(¤, exports.options)',
+  'Object.assign(¤, { other: 1, ...exports.options })',
+  "Object.assign(¤, { ['p'.toUpperCase()]: 7 })",
+  'Object.assign(¤, { other: 1 } && { P: 7 })',
+  'Reflect.set(¤, exports.name, 7)',
+  'const alias = ¤; alias[exports.name] = 7',
+];
 const CONTEXTS = ['%', 'if (Date) %', 'try { % } finally {}', 'change(); function change() { % }'];
 const READS = [
   '',
@@ -104,6 +116,7 @@ const READS = [
 ];
 const OWNER_READS = [
   '¤.other = 1',
+  'Object.assign(¤, { other: 1 })',
   'Object.keys(¤)',
   'const copy = { ...¤ }',
   'const alias = ¤',
@@ -133,6 +146,18 @@ describe.each(HOLDERS)('%s', (declaration, place, owner) => {
     });
     expect(wrong).toEqual([]);
   });
+
+  it.each(owner ? POSSIBLE_WRITES : [])(
+    'is shipped with a warning after %j, unless a certain change follows',
+    (write) => {
+      const shipped = [evaluate(`const S = ${scriptWith('20')}`).real];
+      const interpolate = (code: string) => evaluate(`${fill(code, '20')} const S = ${scriptWith(place)}`);
+      const hold = (code: string) => evaluate(fill(code, scriptWith('20')), `String(${place})`, 'P');
+      expect(interpolate(write)).toMatchObject({ shipped, warns: true, isRecognised: true });
+      expect(hold(write)).toMatchObject({ shipped, warns: true });
+      for (const run of [interpolate, hold]) expect(run(`${write}; @ = 7`).shipped).toEqual([]);
+    },
+  );
 
   it.each([...READS, ...(owner ? OWNER_READS : [])])('stays exact after %j', (read) => {
     for (const { real, shipped, warns } of [
@@ -166,8 +191,13 @@ it.each([
   ['class A { S = §; } class B { constructor(text) { this.S = text; } }', 'new A().S'],
   ['class A { static S = §; constructor(options) { Object.assign(this, options); } }', 'A.S'],
   ['const O = { S: § }; exports.add?.(O); const other = {}; other.S = 1', 'O.S'],
+  ['class A { S = §; constructor(options) { Object.assign(this, options); } }', 'new A().S'],
+  [
+    "class A { S = §; run() {} constructor() { for (const f of ['run']) this[f] = this[f].bind(this); } }",
+    'new A().S',
+  ],
   ['let S = §; function clear(S) { S = 1; }', 'S'],
-])('ships a script whose namesake is written in %s', (code, expression) => {
+])('ships a script beside a write to something else in %s', (code, expression) => {
   const { real, shipped } = evaluate(code.replace('§', scriptWith('1')), expression);
   expect(shipped).toEqual([real]);
 });
