@@ -57,6 +57,7 @@ const BASE = ['dir data', 'bind 0.0.0.0', ...TLS];
 
 const VERSION_GAP = 'tls-protocols "TLSv1.1 TLSv1.3"';
 const CIPHERS = 'tls-ciphers ECDHE-ECDSA-AES256-GCM-SHA384';
+const CIPHER_SUITES = 'tls-ciphersuites TLS_AES_256_GCM_SHA384';
 
 const RUNTIME_DIRECTIVES = [
   'requirepass secret',
@@ -75,6 +76,7 @@ const RUNTIME_DIRECTIVES = [
   'tls-protocols TLSv1.3',
   VERSION_GAP,
   CIPHERS,
+  CIPHER_SUITES,
 ];
 const DIRECTIVES = [
   ...RUNTIME_DIRECTIVES,
@@ -116,6 +118,7 @@ const TRANSPORTS: Readonly<Record<string, ConnectionOptions | undefined>> = {
   'trusted certificate': TRUSTED,
   'other certificate': { cert: OTHER_CERTIFICATE, key: OTHER_PRIVATE_KEY },
   'TLS 1.2': { ...TRUSTED, maxVersion: 'TLSv1.2', ciphers: 'ECDHE-ECDSA-AES128-GCM-SHA256' },
+  'TLS 1.3': { ...TRUSTED, minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' },
 };
 
 let namespace: NetworkNamespace;
@@ -308,6 +311,7 @@ describe.skipIf(findOnPath('redis-server') === undefined || !canCreateNamespace(
         'connects',
       ],
       [['tls-ca-cert-file ""', 'tls-ca-cert-dir authorities'], 'connects'],
+      [[CIPHER_SUITES], 'connects'],
       [['tls-ca-cert-file other.pem'], 'fails'],
       [['tls-protocols TLSv1.3'], 'fails'],
       [['tls-ciphers ECDHE-RSA-AES256-GCM-SHA384'], 'fails'],

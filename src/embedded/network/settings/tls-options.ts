@@ -50,15 +50,26 @@ function readContextOptions(config: Config, prefix: '' | 'client-'): SecureConte
   const text = (name: string): string => getTlsSetting(config, name);
   const choose = (name: string): string => (text(prefix + name) === '' ? name : prefix + name);
   const keySetting = choose('key-file');
-  const ciphers = [text('ciphersuites'), text('ciphers')].filter((each) => each !== '').join(':');
   return {
     cert: readFileSetting(config, choose('cert-file')),
     key: readFileSetting(config, keySetting),
     passphrase: text(`${keySetting}-pass`) || undefined,
     ca: readAuthorities(config),
-    ...(ciphers !== '' && { ciphers }),
+    ...joinCiphers(text('ciphersuites'), text('ciphers')),
     ...parseTlsVersions(text('protocols')),
   };
+}
+
+/**
+ * Redis has independent lists for TLS 1.3 (`suites`) and for older versions (`ciphers`). Node takes one list, and turns
+ * the older versions off if it contains nothing for them. So a list that isn't set gets its part of Node's default.
+ */
+function joinCiphers(suites: string, ciphers: string): SecureContextOptions {
+  if (suites === '' && ciphers === '') return {};
+  const defaults = constants.defaultCipherList.split(':');
+  const isSuite = (name: string): boolean => /^!?TLS_/.test(name);
+  const lists = [suites || defaults.filter(isSuite), ciphers || defaults.filter((name) => !isSuite(name))];
+  return { ciphers: lists.flat().join(':') };
 }
 
 /** Converts a list such as `TLSv1.2 TLSv1.3` to a range, and disables the versions in it that aren't listed. */
