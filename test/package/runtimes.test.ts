@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { findOnPath } from '../support/installed.ts';
 import { ROOT } from '../support/project-files.ts';
 import { RedisProcess } from '../support/redis/redis-process.ts';
-import { isInstalled, RUNTIME_PATHS, runOffline } from '../support/runtimes.ts';
+import { BUN_VERSIONS, isInstalled, RUNTIME_PATHS, runOffline } from '../support/runtimes.ts';
 import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 import { BARE, withLocksPackage } from './run.ts';
 
@@ -44,22 +44,24 @@ describe.each([
   let directory: string;
   beforeAll(() => void (directory = createProject(rewrite)));
 
-  it.skipIf(!isInstalled('bun') || !findOnPath('redis-server')).each([
-    ["locks, fences and typed scripts work on Bun's own client, and let the process exit", 'bun.mjs'],
-    [
-      "a lock request never gets another request's reply after Bun's client has reconnected",
-      'bun-reconnect.mjs',
-    ],
-  ])('%s', async (_, program) => {
-    const server = await RedisProcess.start();
-    onTestFinished(() => server.stop());
-    const output = await runOffline(directory, [
-      RUNTIME_PATHS.bun,
-      '--no-install',
-      program,
-      String(server.port),
-    ]);
-    expect(output).toEqual({ stdout: 'done\n', stderr: '' });
+  describe.each(BUN_VERSIONS)('in %s', (bun) => {
+    it.skipIf(!isInstalled(bun) || !findOnPath('redis-server')).each([
+      ["locks, fences and typed scripts work on Bun's own client, and let the process exit", 'bun.mjs'],
+      [
+        "a lock request never gets another request's reply after Bun's client has reconnected",
+        'bun-reconnect.mjs',
+      ],
+    ])('%s', async (_, program) => {
+      const server = await RedisProcess.start();
+      onTestFinished(() => server.stop());
+      const output = await runOffline(directory, [
+        RUNTIME_PATHS[bun],
+        '--no-install',
+        program,
+        String(server.port),
+      ]);
+      expect(output).toEqual({ stdout: 'done\n', stderr: '' });
+    });
   });
 
   it.skipIf(!isInstalled('deno')).each([

@@ -1,7 +1,7 @@
 /** Runs one table of fake-timer scenarios, app/timer-scenarios.cjs, in every test runner that the manual lists. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { isInstalled, RUNTIME_PATHS, runOffline } from '../support/runtimes.ts';
+import { BUN_VERSIONS, isInstalled, RUNTIME_PATHS, runOffline } from '../support/runtimes.ts';
 import { run, tool, writeProject } from './run.ts';
 
 const JEST_METHODS = `advance: (ms) => api.advanceTimersByTime(ms), runAll: () => api.runAllTimers(),
@@ -70,17 +70,22 @@ it.each<[runner: string, scenarioCount: number, body: string, args: string[]]>([
   expect(output.match(/scenario passed/g), output).toHaveLength(count);
 });
 
-it.skipIf(!isInstalled('bun')).each(['jest', 'vi'])(
-  'Bun passes all scenarios with its %s object',
-  async (api) => {
-    const timers = `{ ...${likeJest(`bun.${api}`)}, setDate: (ms) => bun.setSystemTime(new Date(ms)) }`;
-    const root = createProject(`Bun ${api}`, `const bun = require('bun:test'); define(bun.test, ${timers})`);
-    const { stdout } = await runOffline(root, [
-      RUNTIME_PATHS.bun,
-      'test',
-      '--preload=tidelock/register',
-      '--timeout=60000',
-    ]);
-    expect(stdout.match(/scenario passed/g)).toHaveLength(10);
-  },
-);
+it.skipIf(!BUN_VERSIONS.every(isInstalled)).each(
+  BUN_VERSIONS.flatMap(
+    (bun) =>
+      [
+        [bun, 'jest'],
+        [bun, 'vi'],
+      ] as const,
+  ),
+)('%s passes all scenarios with its %s object', async (bun, api) => {
+  const timers = `{ ...${likeJest(`bun.${api}`)}, setDate: (ms) => bun.setSystemTime(new Date(ms)) }`;
+  const root = createProject(`${bun} ${api}`, `const bun = require('bun:test'); define(bun.test, ${timers})`);
+  const { stdout } = await runOffline(root, [
+    RUNTIME_PATHS[bun],
+    'test',
+    '--preload=tidelock/register',
+    '--timeout=60000',
+  ]);
+  expect(stdout.match(/scenario passed/g)).toHaveLength(10);
+});

@@ -10,12 +10,16 @@ const DIRECTORY = process.env.TEST_RUNTIMES ?? process.cwd();
 
 export const RUNTIME_PATHS = {
   bun: join(DIRECTORY, 'conda/bin/bun'),
+  'newest bun': join(DIRECTORY, 'node_modules/.bin/bun'),
   deno: join(DIRECTORY, 'node_modules/.bin/deno'),
   glide: join(DIRECTORY, 'node_modules/@valkey/valkey-glide'),
   wrangler: join(DIRECTORY, 'node_modules/wrangler/bin/wrangler.js'),
   /** Wrangler needs a newer Node than the tests do. */
   'Node 22': join(DIRECTORY, 'conda/bin/node'),
 } as const;
+
+/** The oldest supported Bun and the newest, whose fake timers and Redis client differ. */
+export const BUN_VERSIONS = ['bun', 'newest bun'] as const;
 
 export function isInstalled(name: keyof typeof RUNTIME_PATHS): boolean {
   return existsSync(RUNTIME_PATHS[name]);

@@ -14,7 +14,7 @@ export interface FakeTimers {
   readonly identity: object;
   /** The object whose methods, such as `tick`, advance the time. */
   readonly controls?: object | undefined;
-  /** Set in Bun, which fakes timers inside the runtime. No real timer can be set until they are removed. */
+  /** Set in Bun before 1.5, which fakes timers inside the runtime. No real timer can be set until they are removed. */
   readonly isNative?: true;
   readonly timers: {
     setTimeout(callback: () => void, delayMs: number): unknown;
@@ -60,12 +60,7 @@ export function findFakeTimers(realm: TestRealm): FakeTimers | undefined {
   const { setTimeout, clearTimeout } = realm.global;
   const clock = findSinonClock(realm, 'setTimeout');
   if (clock !== undefined) return { identity: clock, controls: clock, timers: clock };
-  if (bunControls[0]?.isFakeTimers?.())
-    return {
-      identity: bunControls,
-      isNative: true,
-      timers: { setTimeout: realSetTimeout, clearTimeout: realClearTimeout },
-    };
+  if (bunControls[0]?.isFakeTimers?.()) return describeBunTimers(realm);
   if (setTimeout === realSetTimeout || typeof setTimeout !== 'function') return undefined;
   if (realm.jest !== undefined) return findLegacyJestTimers(realm);
   const found = { identity: setTimeout, timers: { setTimeout, clearTimeout } };
@@ -75,6 +70,18 @@ export function findFakeTimers(realm: TestRealm): FakeTimers | undefined {
   if (setTimeout !== nodeTimers.setTimeout) return undefined;
   const { mock } = createRequire(import.meta.url)('node:test');
   return mock?.timers && { ...found, controls: Object.getPrototypeOf(mock.timers) };
+}
+
+/** Bun 1.5 replaces the global functions, and marks them with `clock`. Earlier versions fake the original ones. */
+function describeBunTimers({ global }: TestRealm): FakeTimers {
+  const timers = { setTimeout: unwrapMock(global.setTimeout), clearTimeout: unwrapMock(global.clearTimeout) };
+  if (timers.setTimeout !== realSetTimeout && 'clock' in timers.setTimeout)
+    return { identity: timers.setTimeout, timers };
+  return {
+    identity: bunControls,
+    isNative: true,
+    timers: { setTimeout: realSetTimeout, clearTimeout: realClearTimeout },
+  };
 }
 
 /** Jest's legacy fake timers are mock functions. Unlike spies, they can be promisified. */

@@ -16,12 +16,14 @@ import { bunControls, type FakeTimers } from './fake-timers.ts';
 const POLL_INTERVAL_MS = 100;
 /** The methods of fake timers that jump from timer to timer. */
 const JUMPING_METHODS = [
-  ...['next', 'runAll', 'runToLast'].flatMap((name) => [name, `${name}Async`]),
+  'next',
+  'runAll',
+  'runToLast',
   // Bun's timers, and Jest's legacy ones.
   'advanceTimersToNextTimer',
   'runAllTimers',
   'runOnlyPendingTimers',
-];
+].flatMap((name) => [name, `${name}Async`]);
 
 /** The test's side of the clock. */
 export interface TimerHost {
@@ -93,7 +95,13 @@ export class ServerTimers {
     this.#wrappedControls.add(controls);
     if ('next' in controls && !(BOUNDED_NEXT_KEY in controls))
       Reflect.set(controls, BOUNDED_NEXT_KEY, controls.next);
-    for (const name of ['tick', 'tickAsync', 'advanceTimersByTime', BOUNDED_NEXT_KEY])
+    for (const name of [
+      'tick',
+      'tickAsync',
+      'advanceTimersByTime',
+      'advanceTimersByTimeAsync',
+      BOUNDED_NEXT_KEY,
+    ])
       wrapMethod(controls, name, { before: () => this.#beginAdvance(), after: () => this.#endAdvance() });
     for (const name of JUMPING_METHODS) wrapMethod(controls, name, { after: () => this.#catchUp() });
   }
