@@ -13,6 +13,7 @@ const BENCHMARKS = [
   'script-cost',
   'long-scripts',
   'typed-script',
+  'function-library',
   'server',
   'memory',
   'start',

@@ -248,6 +248,14 @@ export class LuaVm {
     };
   }
 
+  /**
+   * Declares that closures outlive the run that creates them, as in a function library. One that the interpreter has created
+   * only forwards to its compiled form, so compiled code then calls that form directly, which lets V8 inline it.
+   */
+  expectLongLivedClosures(): void {
+    this.#environment = { ...this.#environment, hasLongLivedClosures: true };
+  }
+
   /** The remaining fuel. Every call and loop iteration decrements it. */
   get fuel(): number {
     return this.#state.fuel;
@@ -273,14 +281,19 @@ export class LuaVm {
     this.#state.onStackOverflow = hook;
   }
 
-  /** The values of a Lua closure's upvalues. `fn` must not be a builtin. */
-  upvaluesOf(fn: LuaFunction): readonly LuaValue[] {
-    return this.#state.inspectClosure(fn).upvalues.map(({ v }) => v);
+  /** The variables that a Lua closure has captured. `fn` must not be a builtin. */
+  upvaluesOf(fn: LuaFunction): readonly { readonly v: LuaValue }[] {
+    return this.#state.inspectClosure(fn).upvalues;
+  }
+
+  /** The bytecode of a Lua closure. `fn` must not be a builtin. */
+  protoOf(fn: LuaFunction): Proto {
+    return this.#state.inspectClosure(fn).loadedFunction.proto;
   }
 
   /** Whether a Lua function, or one nested in it, assigns to an upvalue. `fn` must not be a builtin. */
   assignsUpvalues(fn: LuaFunction): boolean {
-    return assignsUpvalues(this.#state.inspectClosure(fn).loadedFunction.proto);
+    return assignsUpvalues(this.protoOf(fn));
   }
 
   /** Whether a `LuaRun` is in progress. */

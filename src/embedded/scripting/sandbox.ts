@@ -35,7 +35,7 @@ export interface VmOptions extends BudgetOptions {
   readonly onVmCreated?: (vm: LuaVm) => void;
   /** Whether the script or library being loaded may declare Upstash's flag `allow-key-locking`. Defaults to false. */
   readonly acceptsKeyLocking?: () => boolean;
-  /** Spares parsing an EVAL script that another engine has already parsed. */
+  /** Spares parsing a script or library that another engine has already parsed. */
   readonly compileCache?: CompileCache | undefined;
   /** Called with the value that a script returns or the error that stops it, before that becomes a reply. */
   readonly onEnd?: (outcome: LuaValue | LuaError, isStopped?: boolean) => void;

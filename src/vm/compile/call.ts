@@ -38,7 +38,8 @@ function writeInvocation(writer: CodeWriter, instruction: number, into: string):
     return;
   }
   const slow = `callValue(${callee},[${toSpreadableArguments(args)}],${site})`;
-  writer.emit(`${into}=typeof ${callee}==='function'?${directCall(callee, args)}:${slow};`);
+  const target = writer.context.hasLongLivedClosures ? `(${callee}.compiled??${callee})` : callee;
+  writer.emit(`${into}=typeof ${callee}==='function'?${directCall(target, args)}:${slow};`);
 }
 
 /** The JS that drives a callee's generator to completion, forwarding its yields. */

@@ -208,6 +208,7 @@ function createCompilationContext(
     mode,
     globals: environment.globals,
     probe: environment.probe,
+    hasLongLivedClosures: environment.hasLongLivedClosures,
     names,
     factoryNameOf,
   };

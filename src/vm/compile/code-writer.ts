@@ -24,6 +24,7 @@ export interface CompilationContext {
   readonly mode: Mode;
   readonly globals: FixedGlobals;
   readonly probe: Probe | undefined;
+  readonly hasLongLivedClosures?: true | undefined;
   readonly names: GeneratedNames;
   /** Returns the JS name of a nested function's closure factory. */
   factoryNameOf(child: Proto): string;

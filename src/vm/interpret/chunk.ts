@@ -116,8 +116,10 @@ export class InterpretedChunk {
     const unit = this.#functionOf(proto);
     const closure: LuaFunction = (...args) => {
       if (closure.compiled !== undefined) return closure.compiled(...args);
-      const chunk = this.compiledIfHot;
-      if (chunk === undefined) return unit.run(captured, args);
+      if (this.compiledIfHot === undefined) return unit.run(captured, args);
+      const owner = this.#separateChunks.get(proto) ?? this;
+      const chunk = owner.compiledIfHot;
+      if (chunk === undefined) return owner.#functionOf(proto).run(captured, args);
       closure.compiled = chunk.factoryOf(proto)(...captured);
       return closure.compiled(...args);
     };

@@ -62,6 +62,8 @@ export interface CodeEnvironment {
   readonly globals: FixedGlobals;
   /** Set when coverage or profiling is on. */
   readonly probe?: Probe;
+  /** Set by `LuaVm.expectLongLivedClosures`. */
+  readonly hasLongLivedClosures?: true;
   /** The bindings for plain or generator form. */
   bindings(mode: Mode): Bindings;
 }

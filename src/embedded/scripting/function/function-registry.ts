@@ -11,7 +11,7 @@ import { parseLibraryShebang } from './library-shebang.ts';
 import { LibraryStore } from './library-store.ts';
 import { type LibraryLoadOptions, LibraryVm } from './library-vm.ts';
 
-const NO_FUNCTIONS_REGISTERED = new ErrorReply('ERR No functions registered');
+export const NO_FUNCTIONS_REGISTERED = new ErrorReply('ERR No functions registered');
 
 /** What FUNCTION RESTORE does with existing libraries. */
 export type RestorePolicy = 'append' | 'replace' | 'flush';

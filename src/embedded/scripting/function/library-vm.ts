@@ -2,13 +2,15 @@
  * The Lua VM for function libraries. It loads libraries, under a time limit, and calls their functions. The VM is
  * created on first use and then kept, because a library's variables keep their values between calls.
  */
+
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { replaceLineBreaks, untilNul } from '../../../base/error-reply.ts';
 import { heapRoomBytes } from '../../../base/memory/heap.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
-import type { ScriptArguments, ScriptRunOptions } from '../../../base/script-call.ts';
+import type { CompileCache, ScriptArguments, ScriptRunOptions } from '../../../base/script-call.ts';
 import { LuaError, type LuaTable, type LuaValue, type LuaVm, withValkeyTables } from '../../../vm/index.ts';
 import type { Random } from '../../../vm/stdlib/random.ts';
+import { BoundedCompileCache } from '../bounded-compile-cache.ts';
 import type { ScriptHost } from '../host.ts';
 import { createLogMembers, createRedisLibrary, type RunState } from '../redis-library.ts';
 import { LuaRunner } from '../run/lua-runner.ts';
@@ -19,7 +21,7 @@ import { errorValueToMessage, redisApiError } from '../script-error.ts';
 import { buildArgvTable, buildKeysTable } from '../to-lua.ts';
 import type { LibraryFunction } from './library.ts';
 import { makeRegisterFunction, type RegisteredFunctions } from './register.ts';
-import { builtinsOf, keepsState } from './stateful-check.ts';
+import { builtinsOf, createStateCheck } from './stateful-check.ts';
 
 /** Chunk name of libraries, which appears in error messages. */
 const LIBRARY_CHUNK = '@user_function';
@@ -57,6 +59,8 @@ export class LibraryVm {
   readonly #host: ScriptHost;
   readonly #random: Random;
   readonly #options: VmOptions;
+  /** Spares an unchanged library the parsing. Its body still runs again, which resets its variables. */
+  readonly #compileCache: CompileCache;
   readonly #runState: RunState = { resp: 2 };
   #instance: VmInstance | undefined;
   /** The functions registered so far by the library being loaded. Undefined when no library is loading. */
@@ -66,6 +70,7 @@ export class LibraryVm {
     this.#host = host;
     this.#random = random;
     this.#options = options;
+    this.#compileCache = new BoundedCompileCache(options.compileCache);
   }
 
   /**
@@ -84,8 +89,10 @@ export class LibraryVm {
     const textOf = this.#host.compat.endsLibraryAtNul
       ? (text: ByteString) => bytes(untilNul(text))
       : identity;
-    const main = withErrorReply('Error compiling function', errorMessageOf, () =>
-      vm.compile(textOf(body), LIBRARY_CHUNK),
+    const main = withErrorReply(
+      'Error compiling function',
+      errorMessageOf,
+      () => vm.compileLazily(textOf(body), LIBRARY_CHUNK, this.#compileCache).body,
     );
     const registration: RegisteredFunctions = new Map();
     this.#registeredFunctions = registration;
@@ -99,7 +106,7 @@ export class LibraryVm {
     return [...registration.values()].map((fn) => ({
       ...fn,
       description: fn.description && textOf(fn.description),
-      keepsState: keepsState(vm, fn.body, builtins),
+      keepsState: createStateCheck(vm, fn.body, builtins),
     }));
   }
 
@@ -110,7 +117,7 @@ export class LibraryVm {
   call(fn: LibraryFunction, args: ScriptArguments, options: ScriptRunOptions): Reply | SlicedRun {
     const { runner } = this.#getInstance();
     const call = { fn, args };
-    return fn.keepsState ? runner.runStateful(fn.body, call, options) : runner.run(fn.body, call, options);
+    return fn.keepsState() ? runner.runStateful(fn.body, call, options) : runner.run(fn.body, call, options);
   }
 
   /**
@@ -159,6 +166,7 @@ export class LibraryVm {
       this.#options.acceptsKeyLocking,
     );
     const { vm } = sandbox;
+    vm.expectLongLivedClosures();
     this.#options.onVmCreated?.(vm);
     const members = { register_function, ...createLogMembers(this.#host) };
     const whileLoading = createLoadTimeGlobals(vm, members, this.#host.compat);

@@ -9,8 +9,8 @@ export interface LibraryFunction {
   readonly description: ByteString | undefined;
   readonly flags: ReadonlySet<ScriptFlag>;
   readonly body: LuaFunction;
-  /** Whether the function may use library variables or tables that change between calls. */
-  readonly keepsState: boolean;
+  /** Whether the function may use library variables or tables that change between calls. Only ask between calls. */
+  keepsState(): boolean;
 }
 
 export interface FunctionLibrary {

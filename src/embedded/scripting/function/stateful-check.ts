@@ -24,21 +24,49 @@ function* valuesOf(table: LuaTable): Iterable<LuaValue> {
   for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at)) yield table.valueAt(at);
 }
 
+/** A variable that a function can reach, and its value when the function was found to be stateless. */
+interface Capture {
+  readonly variable: { readonly v: LuaValue };
+  readonly value: LuaValue;
+}
+
 /**
- * Whether a function may keep state between calls. This searches everything that it can reach: its upvalues, and their
- * upvalues in turn.
+ * Returns a function that tells whether `body` may keep state between calls. The analysis runs on first use, and again
+ * if another function has since assigned to a variable that `body` can reach.
  */
-export function keepsState(vm: LuaVm, body: LuaFunction, builtins: ReadonlySet<LuaValue>): boolean {
-  const seen = new Set<LuaValue>();
-  const waiting: LuaValue[] = [body];
-  while (waiting.length > 0) {
-    const value = waiting.pop();
-    if (seen.has(value) || builtins.has(value)) continue;
-    seen.add(value);
-    if (typeof value === 'object') return true;
+export function createStateCheck(
+  vm: LuaVm,
+  body: LuaFunction,
+  builtins: ReadonlySet<LuaValue>,
+): () => boolean {
+  let result: readonly Capture[] | 'stateful' | undefined;
+  return () => {
+    if (result === 'stateful') return true;
+    if (result === undefined || result.some(hasChanged)) result = listCaptures(vm, body, builtins);
+    return result === 'stateful';
+  };
+}
+
+const hasChanged = ({ variable, value }: Capture): boolean => variable.v !== value;
+
+/** Searches everything that a function can reach: its upvalues, and their upvalues in turn. */
+function listCaptures(
+  vm: LuaVm,
+  body: LuaFunction,
+  builtins: ReadonlySet<LuaValue>,
+): readonly Capture[] | 'stateful' {
+  const captures: Capture[] = [];
+  // A set's iterator also visits the values that are added on the way.
+  const reachable = new Set<LuaValue>([body]);
+  for (const value of reachable) {
+    if (builtins.has(value)) continue;
+    if (typeof value === 'object') return 'stateful';
     if (typeof value !== 'function') continue;
-    if (value.isBuiltin || vm.assignsUpvalues(value)) return true;
-    waiting.push(...vm.upvaluesOf(value));
+    if (value.isBuiltin || vm.assignsUpvalues(value)) return 'stateful';
+    for (const variable of vm.upvaluesOf(value)) {
+      captures.push({ variable, value: variable.v });
+      reachable.add(variable.v);
+    }
   }
-  return false;
+  return captures;
 }

@@ -130,13 +130,47 @@ describe('FUNCTION RESTORE', () => {
   });
 });
 
+describe('an unchanged library', () => {
+  const source = `#!lua name=counter
+    local n = 0
+    local function add(by) n = n + by return n end
+    local function twice(by) add(by) return (add(by)) end
+    redis.register_function('once', function(_, args) for i = 1, args[1] do add(1) end return n end)
+    redis.register_function('twice', function(_, args) for i = 1, args[1] do twice(1) end return n end)`;
+
+  it('is parsed only once, and each reload resets its variables', () => {
+    const engine = new Engine();
+    let parseCount = 0;
+    engine.core.compileCache = {
+      get(_, compile) {
+        parseCount++;
+        return compile();
+      },
+    };
+    for (let load = 0; load < 3; load++) {
+      engine.call('FUNCTION', 'LOAD', 'REPLACE', source);
+      expect(engine.call('FCALL', 'once', 0, 2)).toBe(2);
+    }
+    expect(parseCount).toBe(1);
+  });
+
+  it('keeps its variables while its functions are compiled one after another', () => {
+    const engine = new Engine();
+    engine.call('FUNCTION', 'LOAD', source);
+    const counts = ['once', 'twice', 'once'].flatMap((name) =>
+      [1, 5000].map((times) => engine.call('FCALL', name, 0, times)),
+    );
+    expect(counts).toEqual([1, 5001, 5003, 15_003, 15_004, 20_004]);
+  });
+});
+
 describe('LibraryStore', () => {
   const fn = (name: string) => ({
     name: bytes(name),
     description: undefined,
     flags: new Set<never>(),
     body: () => undefined,
-    keepsState: false,
+    keepsState: () => false,
   });
   const library = (name: string, ...names: string[]) => ({
     name: bytes(name),

@@ -3,11 +3,12 @@ import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import type { FunctionLibrary } from '../../../../src/embedded/scripting/function/library.ts';
 
 /** Returns whether function `f` of a library with this body is classified as stateful. */
-function keepsState(body: string): boolean | undefined {
+function keepsState(body: string, calls: readonly string[] = []): boolean | undefined {
   const engine = new Engine();
   engine.call('FUNCTION', 'LOAD', `#!lua name=lib\n${body}`);
+  for (const name of calls) engine.call('FCALL', name, 0);
   const [library] = (engine.core.scripts.get()?.functions.libraries() ?? []) as Iterable<FunctionLibrary>;
-  return library?.functions.find(({ name }) => name === 'f')?.keepsState;
+  return library?.functions.find(({ name }) => name === 'f')?.keepsState();
 }
 
 const STATELESS: readonly (readonly [title: string, body: string])[] = [
@@ -53,4 +54,11 @@ const STATEFUL: readonly (readonly [title: string, body: string])[] = [
 describe('detecting whether a function keeps state between calls', () => {
   it.each(STATELESS)('classifies as stateless: %s', (_title, body) => expect(keepsState(body)).toBe(false));
   it.each(STATEFUL)('classifies as stateful: %s', (_title, body) => expect(keepsState(body)).toBe(true));
+
+  it('notices when another function puts a table into a variable that was empty', () => {
+    const body = `local seen
+      redis.register_function('start', function() seen = {} end)
+      redis.register_function('f', function() if seen then seen[#seen + 1] = 1 end end)`;
+    expect([keepsState(body, ['f']), keepsState(body, ['f', 'start'])]).toEqual([false, true]);
+  });
 });
