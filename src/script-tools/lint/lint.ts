@@ -1,8 +1,9 @@
 /** Lints a script or function library without running it. */
+
 import { type ByteString, bytes, fromBuffer, fromText, toText } from '../../base/bytes.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { hasShebang, isLibrary } from '../../embedded/scripting/shebang.ts';
-import { findCallbacks } from './analysis/callback.ts';
+import { findCallbacks, toCallbacks } from './analysis/callback.ts';
 import { HelperCallAnalyzer } from './analysis/helper-call-analyzer.ts';
 import { PortabilityCheck } from './analysis/portability-check.ts';
 import { StatementAnalyzer } from './analysis/statement.ts';
@@ -22,6 +23,7 @@ import { checkUnusedLocal } from './rule/unused-local.ts';
 import { checkUnusedPosition } from './rule/unused-position.ts';
 import { RULES } from './rule-table.ts';
 import { makeSandboxes, type Sandboxes } from './sandbox/globals.ts';
+import { type LibraryLoad, loadLibrary } from './sandbox/load-library.ts';
 import { parseChunk } from './syntax/parser.ts';
 import { ParseError, readTokens } from './syntax/token-list.ts';
 import type { Chunk } from './syntax/tree.ts';
@@ -212,6 +214,14 @@ const SUPERSEDED_BY: Partial<Record<RuleName, readonly RuleName[]>> = {
   'value-in-keys': ['differs-on-target'],
 };
 
+interface AnalysisInput {
+  readonly offset: number;
+  readonly budget: WorkBudget;
+  readonly callsSetresp: boolean;
+  /** Undefined for a script. */
+  readonly load: LibraryLoad | undefined;
+}
+
 /** Lints one script. */
 class Linter {
   readonly #source: ByteString;
@@ -256,15 +266,16 @@ class Linter {
       report,
     );
     if (compiles && chunk !== undefined) {
+      const isUpstash = services.map(({ name }) => name).join() === 'upstash';
+      const load = this.#isLibrary ? loadLibrary(body, { acceptsKeyLocking: isUpstash, tokens }) : undefined;
       this.#analyze(chunk, directives, {
+        load,
         offset,
         budget: new WorkBudget(tokens.length),
         callsSetresp: tokens.some(({ text }) => text === 'setresp'),
       });
       const hasErrors = [...this.#diagnostics.values()].some(({ severity }) => severity === 'error');
-      const isUpstash = services.map(({ name }) => name).join() === 'upstash';
-      if (this.#isLibrary && !hasErrors)
-        checkLibrary(this.#source, { lineIndex, acceptsKeyLocking: isUpstash }, report);
+      if (load !== undefined && !hasErrors) checkLibrary(this.#source, { lineIndex, load }, report);
     }
     const found = this.#applyRuleSettings([...this.#diagnostics.values()], directives);
     const { revise } = this.#context;
@@ -297,11 +308,7 @@ class Linter {
   #analyze(
     chunk: Chunk,
     directives: Directives,
-    {
-      offset,
-      callsSetresp,
-      budget,
-    }: { readonly offset: number; readonly budget: WorkBudget; readonly callsSetresp: boolean },
+    { offset, callsSetresp, budget, load }: AnalysisInput,
   ): void {
     const report = this.#createReporter(offset);
     const isLibrary = this.#isLibrary;
@@ -326,7 +333,9 @@ class Linter {
       assignedGlobals: chunk.assignedGlobals,
       isLibrary,
       globals: isLibrary ? sandboxes.functionGlobals : sandboxes.scriptGlobals,
-      callbacks: isLibrary ? findCallbacks(chunk.block) : new Map(),
+      ...(load?.kind === 'loaded'
+        ? { callbacks: toCallbacks(load.functions), loadTimeIndexes: load.calledIndexes }
+        : { callbacks: isLibrary ? findCallbacks(chunk.block) : new Map() }),
       callsSetresp,
     };
     const main: Frame = {

@@ -339,7 +339,22 @@ const SCRIPTS = [
   ...[GLOBALS, COMMANDS, TYPES, PITFALLS, REPLIES, KEYS, UNUSED, SHEBANGS, SYNTAX].flat(),
 ] as const;
 
+const WITH_HELPER =
+  '#!lua name=shop\nlocal function add(name, f, flag) redis.register_function{ function_name=name, callback=f, flags={flag} } end\n';
+
 const LIBRARIES: readonly Row[] = [
+  [`${WITH_HELPER}add('peek', function(keys) return redis.call('GET', keys[1]) end, 'no-writes')`],
+  [
+    `${WITH_HELPER}add('put', function(keys) return redis.call('SET', keys[1], 1) end, 'no-writes')`,
+    '3:45 error SET writes data, which the no-writes flag forbids; remove the flag or the write (write-in-readonly)',
+  ],
+  [
+    `${WITH_HELPER}local function make(writes) return function(keys) if writes then redis.call('DEL', keys[1]) end end end\nadd('put', make(true)) add('peek', make(false), 'no-writes')`,
+  ],
+  [
+    `${WITH_HELPER}redis.register_function('put', function() add('a', add) end)`,
+    '2:35 error redis.register_function is only available while a library loads (unknown-function)',
+  ],
   ["#!lua name=shop\nredis.register_function('peek', function(keys) return redis.call('GET', keys[1]) end)"],
   [
     "#!lua name=shop\nlocal function peek(keys, args) return args[1] > 5 end\nredis.register_function('peek', peek)",
@@ -360,6 +375,11 @@ const LIBRARIES: readonly Row[] = [
 ];
 
 const INVALID_LIBRARIES: readonly Row[] = [
+  ['#!lua name=shop\n-- Runs on the server.\nreturn 1', '1:1 error No functions registered (library)'],
+  [
+    "#!lua name=shop\nfor _ = 1, 2 do server.register_function('a', function() end) end",
+    '1:1 error Function already exists in the library (library)',
+  ],
   [
     "#!lua name=shop\nlocal day = tonumber('5')\nredis.register_function('day', function() return day end)",
     "2:13 error 'tonumber' is not available while a library loads; use it inside a registered function (unknown-global)",

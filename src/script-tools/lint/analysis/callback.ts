@@ -1,9 +1,8 @@
 /** Finds the functions that a function library registers, and their flags. */
-import type { Block, Expression, FunctionBody, Statement, Variable } from '../syntax/tree.ts';
-import type { RegisteredFunction } from '../value/frame.ts';
 
-/** The registered functions, keyed by the function's body or by the variable that holds it. */
-export type Callbacks = ReadonlyMap<FunctionBody | Variable, RegisteredFunction>;
+import type { LoadedFunction } from '../sandbox/load-library.ts';
+import type { Block, Expression, FunctionBody, Statement, Variable } from '../syntax/tree.ts';
+import type { Callbacks, RegisteredFunction } from '../value/frame.ts';
 
 /** A `redis.register_function` call, with its arguments. */
 export interface Registration {
@@ -22,6 +21,16 @@ export function findRegistrations({ statements }: Block): readonly Registration[
   );
 }
 
+/** Indexes the functions that a load has registered. A wrapper's code is only read-only if all that share it are. */
+export function toCallbacks(functions: readonly LoadedFunction[]): Callbacks {
+  const found = new Map<number, RegisteredFunction>();
+  for (const { proto, isReadonly } of functions)
+    if (proto !== undefined && found.get(proto.indexInChunk)?.isReadonly !== false)
+      found.set(proto.indexInChunk, { isReadonly });
+  return found;
+}
+
+/** Reads the registrations from the syntax, for a library that can't be loaded, such as one that is being edited. */
 export function findCallbacks(block: Block): Callbacks {
   const found = new Map<FunctionBody | Variable, RegisteredFunction>();
   for (const { callback, flags } of findRegistrations(block)) {

@@ -231,6 +231,8 @@ export class ExpressionAnalyzer {
     if ((object.likelyTypes & TYPE.false) !== 0 && (object.types & TYPE.table) !== 0)
       this.missingKeys.checkUnguardedUse(object, e.at);
     const { table } = object;
+    const isRedis = table?.kind === 'library' && table.name === 'redis';
+    if (isRedis && key.constant === 'register_function' && this.frame.mayRegister) return UNKNOWN;
     if (table?.kind === 'library')
       return typeof key.constant === 'string'
         ? this.#globalNames.findMember(table, key.constant, e)

@@ -347,12 +347,14 @@ export class StatementAnalyzer {
     const expressions = this.#expressions;
     const { frame: outer, environment: before } = expressions;
     const loops = this.#loops;
+    const { callbacks, isLibrary, loadTimeIndexes } = this.#settings;
     const callback =
-      this.#settings.callbacks.get(body) ?? (variable && this.#settings.callbacks.get(variable));
+      callbacks.get(body.indexInChunk) ?? callbacks.get(body) ?? (variable && callbacks.get(variable));
     const frame: Frame = {
       globals: this.#settings.globals,
       returnsReply: callback !== undefined,
-      isReadonly: callback?.isReadonly ?? (outer.isReadonly && !this.#settings.isLibrary),
+      isReadonly: callback?.isReadonly ?? (outer.isReadonly && !isLibrary),
+      mayRegister: isLibrary && (loadTimeIndexes?.has(body.indexInChunk) ?? callback === undefined),
       returnValue: undefined,
       firstWriteCommand: undefined,
     };

@@ -11,7 +11,7 @@ export const UNKNOWN_FUNCTION = errorRule('a library function that does not exis
 export function reportUnknownFunction(
   path: string,
   e: Expression,
-  { globals, report, target }: AnalysisSettings,
+  { globals, isLibrary, report, target }: AnalysisSettings,
 ): void {
   const owner = path.slice(0, path.lastIndexOf('.'));
   const table = memberOf(globals, owner, '')?.table;
@@ -28,6 +28,8 @@ export function reportUnknownFunction(
       e.at,
       `${path} is not available while a library loads; use it inside a registered function`,
     );
+  else if (path === 'redis.register_function' && isLibrary)
+    report('unknown-function', e.at, `${path} is only available while a library loads`);
   else if (owner === 'redis' && target?.knowledge === 'none')
     reportUnverified(path, { at: e.at, target }, report);
   else report('unknown-function', e.at, text + messageSuffix, details);

@@ -73,7 +73,8 @@ export class ExpressionParser {
   readonly #readBlock: () => Block;
   #remainingDepth = MAX_NESTING_DEPTH;
 
-  /** `readBlock` parses the statements of a function body. */
+  /** `readBlock` parses the statements of a function body. */ #functionCount = 0;
+
   constructor(tokens: TokenReader, scopes: Scopes, readBlock: () => Block) {
     this.#tokens = tokens;
     this.#scopes = scopes;
@@ -257,6 +258,7 @@ export class ExpressionParser {
 
   /** Parses a function, starting at its parameter list. */
   parseFunctionBody(kind: 'plain' | 'method', at: number): FunctionBody {
+    const indexInChunk = ++this.#functionCount;
     return this.#scopes.withinFunction(() => {
       const parameters = kind === 'method' ? [this.#scopes.declare('self', 'parameter', at)] : [];
       const isVararg = this.#parseParameters(parameters);
@@ -264,7 +266,7 @@ export class ExpressionParser {
       if (isVararg) this.#scopes.bringIntoScope(this.#scopes.declare('arg', 'parameter', at));
       const block = this.#readBlock();
       this.#tokens.expect(TOKEN.END);
-      return { parameters, isVararg, block, at };
+      return { indexInChunk, parameters, isVararg, block, at };
     });
   }
 

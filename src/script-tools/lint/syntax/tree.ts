@@ -26,6 +26,8 @@ export interface Variable {
 }
 
 export interface FunctionBody {
+  /** Numbers the functions in source order, from 1, as the compiler does. */
+  readonly indexInChunk: number;
   readonly parameters: readonly Variable[];
   readonly isVararg: boolean;
   readonly block: Block;

@@ -20,6 +20,8 @@ export interface Frame {
   readonly returnsReply: boolean;
   /** Whether the script or function has the `no-writes` flag. */
   readonly isReadonly: boolean;
+  /** Whether this is a helper that may run while its library loads, and so may register functions. */
+  readonly mayRegister?: boolean;
   /** The union of the values in the function's `return` statements so far. */
   returnValue: Value | undefined;
   /** The first write command in the function. */
@@ -30,6 +32,9 @@ export interface Frame {
 export interface RegisteredFunction {
   readonly isReadonly: boolean;
 }
+
+/** The registered functions, keyed by the function's body, its `indexInChunk`, or the variable that holds it. */
+export type Callbacks = ReadonlyMap<FunctionBody | number | Variable, RegisteredFunction>;
 
 /** Hooks that the analysis calls if `--target` names a service or another kind of server, such as Dragonfly. */
 export interface PortabilityHooks {
@@ -105,7 +110,9 @@ export interface AnalysisSettings {
    * top-level code sees while the library loads.
    */
   readonly globals: LuaTable;
-  readonly callbacks: ReadonlyMap<FunctionBody | Variable, RegisteredFunction>;
+  readonly callbacks: Callbacks;
+  /** The `indexInChunk` of the functions that run while the library loads. Undefined if it hasn't been loaded. */
+  readonly loadTimeIndexes?: ReadonlySet<number> | undefined;
   /** Whether the script calls redis.setresp, which changes the types of replies. */
   readonly callsSetresp: boolean;
 }
