@@ -8,7 +8,6 @@ import pause from '../../../lua/locks/operator/pause.lua';
 import resume from '../../../lua/locks/operator/resume.lua';
 import { type ByteString, bytes, fromText, toText } from '../../base/bytes.ts';
 import { insertGuard } from '../../base/fence/fenced-script.ts';
-import { stripVersionSuffix } from '../../base/library-version.ts';
 import { VERSION } from '../../base/package-version.ts';
 import { readExpandedSync } from '../../embedded/scripting/include/expand.ts';
 import type { LineOrigin } from '../../embedded/scripting/include/expanded-script.ts';
@@ -28,6 +27,7 @@ import {
 import { LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
 import type { Project } from '../../script-tools/project/project.ts';
 import { findJoinedScripts, JOINED_SCRIPTS_DESCRIPTION } from './joined-script.ts';
+import { completeSource, fitToFunction, listFunctionNames } from './library-source.ts';
 import { keepClosestFiles, type Mention, ratePath } from './mention.ts';
 import { createVersionFinder } from './script-version.ts';
 
@@ -116,6 +116,7 @@ export class ScriptSearch {
   /** The places to search. Each is replaced by its scripts once it has been read. */
   readonly #places: (readonly Candidate[] | (() => readonly Candidate[]))[];
   readonly #variants = new Map<Candidate, ReadonlyMap<string, ByteString>>();
+  readonly #functionNames = new Map<ByteString, readonly string[]>();
   readonly #positionIndexes = new Map<readonly Candidate[], PositionIndex>();
 
   constructor(root: string) {
@@ -252,21 +253,26 @@ export class ScriptSearch {
 
   /** Stops at the first place with a likely library, so the current source wins over builds and saved versions. */
   #findLibraries(functionName: string, { isPossible, isLikely }: LineChecks): readonly Candidate[] {
-    const name = new RegExp(
-      `(["'])${(stripVersionSuffix(functionName) ?? functionName).replace(/\W/g, '.')}\\1`,
-    );
     const possible: Candidate[] = [];
     for (const candidates of this.#readPlaces()) {
-      const found = candidates.filter(
-        ({ source }) =>
-          isLibrary(source) && (name.test(source) || source.includes(functionName)) && isPossible(source),
-      );
+      const found = candidates
+        .filter(({ source }) => isLibrary(source) && isPossible(source))
+        .flatMap((candidate) => {
+          const source = fitToFunction(candidate.source, this.#functionNamesOf(candidate), functionName);
+          return source === undefined ? [] : { ...candidate, source };
+        });
       const likely = found.filter(({ source }) => isLikely(source));
       if (likely.length > 0) return likely;
       possible.push(...found);
     }
     const unsaved = possible.filter(({ versionOf }) => versionOf === undefined);
     return unsaved.length > 0 ? unsaved : possible;
+  }
+
+  #functionNamesOf({ source }: Candidate): readonly string[] {
+    const names = this.#functionNames.get(source) ?? listFunctionNames(source);
+    this.#functionNames.set(source, names);
+    return names;
   }
 
   locate(candidate: Candidate): LocatedScript {
@@ -341,18 +347,19 @@ export class ScriptSearch {
           each === text ? origins.map(({ file, line }) => ({ file: relative(this.#root, file), line })) : [],
       }));
     });
-    const strings = scripts
-      .filter(({ dynamicFragments }) => dynamicFragments.length === 0)
-      .map(({ text, file, name, origins }) => {
-        const isUnique = scripts.filter((other) => other.file === file && other.name === name).length === 1;
-        const selector = name === '' ? origins[0]?.line : isUnique ? name : undefined;
-        return {
-          ...origin,
-          source: text,
-          origins: origins.map((each) => ({ file: pathOf(each.file), line: each.line })),
-          target: selector === undefined ? undefined : `${pathOf(file)}:${selector}`,
-        };
-      });
+    const strings = scripts.flatMap((script) => {
+      const { text, file, name, origins } = script;
+      const source = completeSource(script);
+      if (source === undefined) return [];
+      const isUnique = scripts.filter((other) => other.file === file && other.name === name).length === 1;
+      const selector = name === '' ? origins[0]?.line : isUnique ? name : undefined;
+      return {
+        ...origin,
+        source,
+        origins: origins.map((each) => ({ file: pathOf(each.file), line: each.line })),
+        target: selector === undefined || source !== text ? undefined : `${pathOf(file)}:${selector}`,
+      };
+    });
     return [...files, ...strings];
   }
 

@@ -1,7 +1,9 @@
 /** Explains a slow log entry with the growth that `tidelock fuzz` or `tidelock profile` has measured for its script. */
+
 import type { ByteString } from '../../base/bytes.ts';
 import { formatEstimate } from '../../embedded/scripting/cost/work.ts';
 import { describeDegree, REFERENCE_SIZE } from '../../script-tools/fuzzer/growth-curve.ts';
+import { withoutLibraryName } from '../../script-tools/project/origin/library-name.ts';
 import { readGrowths } from '../fuzz/saved-growth.ts';
 
 const MAX_LISTED_LINES = 5;
@@ -18,7 +20,10 @@ export function explainSlowCall(
   functionName: string | undefined,
   root: string,
 ): SlowCall {
-  const growths = readGrowths(source, root).filter((each) => each.functionName === functionName);
+  const called = withoutLibraryName({ source, functionName });
+  const growths = readGrowths(called.source, root).filter(
+    (each) => each.functionName === called.functionName,
+  );
   const ranked = growths.flatMap(({ data, lines }) => lines.map((line, rank) => ({ ...line, data, rank })));
   // The log doesn't say which collection is large, so each gets its heaviest line before any gets a second.
   const heaviest = ranked.filter(({ rank }) => rank === 0);

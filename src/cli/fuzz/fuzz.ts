@@ -20,6 +20,7 @@ import { exec } from '../exec/exec.ts';
 import type { ExecOptions } from '../exec/plan.ts';
 import { collectFiles } from '../exec/test-run.ts';
 import { findUnrunScripts } from '../portable/portable.ts';
+import type { RanSource } from '../portable/unrun-functions.ts';
 import { writeOutputFile } from '../terminal/output-file.ts';
 import { collectDiagnostics, collectFindings } from './collect-findings.ts';
 import { listSequences, rankCallsPerScript } from './corpus.ts';
@@ -100,7 +101,10 @@ function checkCalls(calls: readonly RecordedCall[], linters: Linters, options: F
     unreplayableErrors: unreplayable
       .flatMap(({ source, errorLine }) => (errorLine === undefined ? [] : locate(source).originOf(errorLine)))
       .map(({ file, line }) => `${file}:${line}`),
-    unrunScripts: findUnrunScripts(locator.project, sources.map(toText)).map(({ name }) => name),
+    unrunScripts: findUnrunScripts(
+      locator.project,
+      sources.map((source) => toRanSource(source, calls)),
+    ).map(({ name }) => name),
     unlocatedScriptCount: [...located.values()].filter(({ files }) => files.length === 0).length,
     unrecordedKeyReplayCount: unrecorded,
     unmeasuredScriptCount: fuzzer.countUnmeasuredScripts(),
@@ -116,6 +120,13 @@ function checkCalls(calls: readonly RecordedCall[], linters: Linters, options: F
     skipped,
     unbatched: listUnbatchedScripts(fuzzer.growths, locate),
   };
+}
+
+function toRanSource(source: ByteString, calls: readonly RecordedCall[]): RanSource {
+  const calledFunctions = calls.flatMap((call) =>
+    call.functionName !== undefined && call.source === source ? call.functionName : [],
+  );
+  return { source: toText(source), calledFunctions };
 }
 
 /** Returns the scripts that handle all due or matching members in one call, the slowest first. */

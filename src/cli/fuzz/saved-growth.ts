@@ -6,7 +6,8 @@ import { describeSystemError } from '../../base/system-error.ts';
 import { type Growth, rankGrowths } from '../../script-tools/fuzzer/growth.ts';
 import { estimateLines, type LineGrowth, REFERENCE_SIZE } from '../../script-tools/fuzzer/growth-curve.ts';
 import { describeInputs } from '../../script-tools/fuzzer/replay/growth-input.ts';
-import { savedScriptPath } from '../../script-tools/project/origin/saved-scripts.ts';
+import { withoutLibraryName } from '../../script-tools/project/origin/library-name.ts';
+import { SAVED_SCRIPTS_DIRECTORY, savedScriptPath } from '../../script-tools/project/origin/saved-scripts.ts';
 
 export interface SavedGrowth {
   readonly functionName?: string | undefined;
@@ -23,7 +24,7 @@ const pathOf = (source: ByteString, root: string): string =>
 export function saveGrowths(growths: readonly Growth[], root: string): void {
   const bySource = new Map<ByteString, readonly SavedGrowth[]>();
   for (const growth of rankGrowths(growths)) {
-    const { source, functionName } = growth.call;
+    const { source, functionName } = withoutLibraryName(growth.call);
     const lines = estimateLines(growth.curve, REFERENCE_SIZE).filter(({ degree }) => degree > 0);
     bySource.set(source, [
       ...(bySource.get(source) ?? []),
@@ -32,7 +33,7 @@ export function saveGrowths(growths: readonly Growth[], root: string): void {
   }
   try {
     for (const [source, saved] of bySource)
-      if (existsSync(join(root, savedScriptPath(source))))
+      if (existsSync(join(root, SAVED_SCRIPTS_DIRECTORY)))
         writeFileSync(pathOf(source, root), JSON.stringify(saved));
   } catch (error) {
     console.error(

@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { type ByteString, fromText, toText } from '../../base/bytes.ts';
 import { hashTagOf } from '../../base/cluster/hash-slot.ts';
+import { stripVersionSuffix } from '../../base/library-version.ts';
 import { isFixedByHashTag, suggestFix } from '../../embedded/portable/explanation.ts';
 import {
   findWithWorstVerdict,
@@ -86,9 +87,31 @@ export function checkScripts(scripts: readonly RecordedScript[], targets: readon
   return new Map(
     scripts.map((script) => [
       script,
-      [...checkScript(script, targets), ...lintScriptSource(script, lint, targets)],
+      [
+        ...checkScript(script, targets),
+        ...checkLibraryLoad(script, targets),
+        ...lintScriptSource(script, lint, targets),
+      ],
     ]),
   );
+}
+
+/**
+ * A test server can't show which masters of a cluster would receive a library, so that is unknown. Generated typed
+ * functions, whose names have a version suffix, load it on all of them.
+ */
+function checkLibraryLoad(
+  { calledFunctions = [] }: RecordedScript,
+  targets: readonly Target[],
+): readonly CheckedLine[] {
+  if (calledFunctions.every((name) => stripVersionSuffix(name) !== undefined)) return [];
+  const use: RecordedUse = {
+    line: 0,
+    command: 'FUNCTION LOAD',
+    touched: [{ rule: 'library-load' }],
+    declared: [],
+  };
+  return [checkedLineOf(use, (target) => predictResponse(target, { touched: use.touched }), targets)];
 }
 
 /**

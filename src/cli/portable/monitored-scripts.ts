@@ -68,6 +68,7 @@ export class MonitoredScripts {
     const isFunction = command.startsWith('fcall');
     const script = isFunction ? this.#scriptOfFunction(what) : await this.#resolveScript(command, what);
     if (script === undefined || declared.length !== Number(count)) return;
+    if (isFunction) this.#recorder.addFunction(script, what);
     const { source, flags } = script;
     const call = { declared, isFunction, hasShebang: source.startsWith('#!'), flags };
     this.#runningCall = { script, call };

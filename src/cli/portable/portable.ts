@@ -27,6 +27,7 @@ import { writeOutputFile } from '../terminal/output-file.ts';
 import { checkScripts, findingsOf, resultsOf, type ScriptLocation, type ScriptLocator } from './finding.ts';
 import { watchServer } from './monitor.ts';
 import { type FormatName, formatReport, type UnrunScript } from './report.ts';
+import { findUnrunFunctions, type RanSource } from './unrun-functions.ts';
 
 interface PortableOptions extends TlsOptions, TestServerOptions {
   readonly target: readonly Target[];
@@ -86,7 +87,7 @@ export async function checkPortability(command: readonly string[], options: Port
   const checkedScripts = checkScripts(scripts, targets);
   const findings = findingsOf(checkedScripts, placesFor);
   const results = resultsOf(checkedScripts, placesFor, targets);
-  const report = { targets, findings, results, notRun: findUnrunScripts(project(), [...places.keys()]) };
+  const report = { targets, findings, results, notRun: findUnrunScripts(project(), scripts) };
   const text = formatReport(format, report);
   if (output === undefined) process.stdout.write(text);
   else writeOutputFile(output, text);
@@ -204,11 +205,9 @@ function formatScriptName(script: EmbeddedScript, { scripts }: Project): string 
 const firstLineNumberOf = ({ file, origins }: EmbeddedScript): number =>
   origins.find((origin) => origin.file === file)?.line ?? 1;
 
-/**
- * Finds the project's scripts that never ran.
- * @param sources the text of the scripts that did run
- */
-export function findUnrunScripts(project: Project, sources: readonly string[]): readonly UnrunScript[] {
+/** Finds the project's scripts and functions that never ran. */
+export function findUnrunScripts(project: Project, ran: readonly RanSource[]): readonly UnrunScript[] {
+  const sources = [...new Set(ran.map(({ source }) => source))];
   const ranFiles = new Set(
     sources.flatMap((source) => project.findSourceFiles(source)).map(({ path }) => path),
   );
@@ -229,5 +228,5 @@ export function findUnrunScripts(project: Project, sources: readonly string[]): 
       file: script.file,
       line: firstLineNumberOf(script),
     }));
-  return [...files, ...embedded];
+  return [...files, ...embedded, ...findUnrunFunctions(project, ran)];
 }

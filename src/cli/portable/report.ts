@@ -11,6 +11,7 @@ import type { Finding, ScriptResult } from './finding.ts';
 export interface UnrunScript {
   /**
    * The path of the script's file, followed by the script's name or line number if the file contains several scripts.
+   * For a function of a library, the path is followed by the function's name.
    */
   readonly name: string;
   readonly file: string;

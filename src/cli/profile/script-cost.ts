@@ -33,11 +33,12 @@ export function measureScripts(
   const growths = runTrials(meter, trials, () => performance.now() < endMs);
   meter.close();
   const ranked = rankGrowths(growths);
+  const rankedIds = ranked.map(({ call }) => scriptIdOf(call));
   const costs = new Map<string, ScriptCost>();
   for (const profile of profiles) {
     const id = scriptIdOf(profile);
     const { callCount = 0, maxMs = 0, lines = [] } = costs.get(id) ?? {};
-    const own = ranked.filter(({ call }) => scriptIdOf(call) === id);
+    const own = ranked.filter((_, i) => rankedIds[i] === id);
     costs.set(id, {
       ...profile,
       callCount: callCount + profile.callCount,

@@ -30,6 +30,7 @@ const ADVICE_BY_RULE: Readonly<Record<PortabilityRule, Advice>> = {
     suggestsHashTag: true,
   },
   function: { problem: 'some servers do not support Redis functions', fix: 'send the script with EVAL' },
+  'library-load': { problem: 'FUNCTION LOAD must be sent to every master of a cluster' },
   shebang: {
     problem: 'some servers do not support the #!lua line',
     fix: 'remove the line, unless the script needs its flags',

@@ -336,6 +336,25 @@ const libraryWith = (body: string): string =>
 const FUNCTION_ERROR =
   "ERR user_function:3: attempt to perform arithmetic on local 'count' (a nil value) script: buy, on @user_function:3.";
 
+it.each([
+  ['the library', '§', "'buy'", 'buy'],
+  ['part of the library', '§_v2', "'buy'", 'buy'],
+  ['the library and its functions', '§', "'§_buy'", 'eu_buy'],
+  ['a function, in Lua,', 'shop', "'eu' .. '_buy'", 'eu_buy'],
+])('finds a function if the name of %s is chosen at run time', async (_, library, registered, called) => {
+  const source = libraryWith('local count return count + 1')
+    .replace('shop', library)
+    .replace("'buy'", registered);
+  enterProject({
+    'shop.js': `\nexport const load = (redis, name) => redis.function('LOAD', \`${source.replaceAll('§', `\${name}`)}\`);`,
+  });
+  expect(await run(FUNCTION_ERROR.replace('buy', called))).toMatchObject({
+    code: 0,
+    text: expect.stringMatching(/^shop\.js:4 /),
+  });
+  expect(await run(FUNCTION_ERROR.replace('buy', 'sell'))).toMatchObject({ code: 1 });
+});
+
 it('prefers the current source of a library to saved versions that fit equally well', async () => {
   enterProject({ 'shop.lua': libraryWith('local count return count + 1') });
   saveScripts(

@@ -26,6 +26,7 @@ export function createRecordingRunner(
     interceptCall: (script) => {
       called = read(script);
       if (called !== undefined) recorder.addCall(called.script, called.call);
+      if (called?.call.isFunction) recorder.addFunction(called.script, script.name);
       return options?.interceptCall?.(script);
     },
     wrapHost: (inner) => {

@@ -38,6 +38,8 @@ export interface RecordedScript {
   readonly source: string;
   readonly flags: readonly string[];
   readonly uses: readonly RecordedUse[];
+  /** For a library, the functions with these flags that were called. */
+  readonly calledFunctions?: readonly string[];
   /** The keys that calls used together, and that must therefore share a hash slot. Calls with the same KEYS form one group. */
   readonly keyGroups: readonly (readonly ByteString[])[];
   /** Whether `keyGroups` is incomplete, because it reached `MAX_GROUPED_KEYS`. */
@@ -61,6 +63,7 @@ export interface ScriptUsageState {
   readonly source: ByteString;
   readonly flags: readonly string[];
   readonly uses: Map<string, RecordedUse>;
+  readonly calledFunctions: Set<string>;
   /** A bit set of the kinds of call seen so far: no keys, one key, several slots, or several keys in one slot. */
   seenCallKindBits: number;
   /**
@@ -115,6 +118,7 @@ export class UsageRecorder implements Probe {
           source,
           flags,
           uses: new Map(),
+          calledFunctions: new Set(),
           seenCallKindBits: 0,
           seenPlainCommandsByLine: [],
           keyGroups: new Map(),
@@ -127,6 +131,14 @@ export class UsageRecorder implements Probe {
 
   // Applications call a few scripts very often, so the methods below recognise a repeated use of one key without
   // allocating memory. That makes them five times as fast.
+
+  /** Records which of a library's functions a call runs. */
+  addFunction(library: ScriptUsageState, name: string): void {
+    if (library.calledFunctions.has(name)) return;
+    library.calledFunctions.add(name);
+    library.hasNewUses = true;
+    this.#onNewUse();
+  }
 
   /** Records a script call. */
   addCall(script: ScriptUsageState, call: ScriptCall): void {
@@ -199,10 +211,18 @@ export class UsageRecorder implements Probe {
       const source = Buffer.from(script.source.replace(/^#!.*/, ''), 'latin1').toString();
       const keyGroups = [...script.keyGroups.values()].map((group) => [...group]);
       const hasMoreKeys = script.groupedKeyCount > MAX_GROUPED_KEYS;
+      const library = script.calledFunctions.size > 0 && { calledFunctions: [...script.calledFunctions] };
       return [
         [
           index,
-          { source, flags: script.flags, uses: [...script.uses.values()], keyGroups, hasMoreKeys },
+          {
+            source,
+            flags: script.flags,
+            uses: [...script.uses.values()],
+            keyGroups,
+            hasMoreKeys,
+            ...library,
+          },
         ] as const,
       ];
     });

@@ -29,6 +29,8 @@ export type PortabilityRule =
   | 'several-slots'
   /** The script is a function, called with FCALL. */
   | 'function'
+  /** The application loads a function's library itself, so it may not reach every master. */
+  | 'library-load'
   /** The script starts with a `#!lua` line. */
   | 'shebang'
   /** The `#!lua` line has the `no-cluster` flag. */

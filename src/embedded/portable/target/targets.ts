@@ -31,6 +31,10 @@ const CROSS_SLOT_ERROR = "CROSSSLOT Keys in request don't hash to the same slot"
 const CLUSTER_RULES: Target['rules'] = {
   'several-slots': failingBehaviour(CROSS_SLOT_ERROR),
   'no-cluster': failingBehaviour("ERR Can not run script on cluster, 'no-cluster' flag is set."),
+  'library-load': unknownBehaviour(
+    'check that you send FUNCTION LOAD to every master. ioredis and node-redis send it to one, and calls on the others fail with "ERR Function not found". ' +
+      "tidelock's typed functions and GLIDE load every master",
+  ),
   'foreign-key': { verdict: 'some-nodes', reply: NON_LOCAL_KEY_ERROR },
   'foreign-key-of-strict': failingBehaviour(
     'ERR Script attempted to access keys that do not hash to the same slot',

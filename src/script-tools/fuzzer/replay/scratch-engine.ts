@@ -1,4 +1,5 @@
 /** Replays script calls on an engine of its own, and observes what they do. */
+
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply, type Reply, type Status } from '../../../base/reply.ts';
 import { ManualWorld } from '../../../base/world.ts';
@@ -21,13 +22,12 @@ import { withCallOverride } from '../../../embedded/scripting/host.ts';
 import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
 import { OP, opOf } from '../../../vm/code/proto.ts';
 import { LuaError, type LuaFunction, type LuaTable, type LuaValue, type LuaVm } from '../../../vm/index.ts';
+import { withoutLibraryName } from '../../project/origin/library-name.ts';
 import { LoopProbe, type LoopRun } from './loop-probe.ts';
 
-/** Identifies the script of a call. Each function of a library is a script of its own. */
-export function scriptIdOf({
-  functionName,
-  source,
-}: Pick<ReplayableCall, 'functionName' | 'source'>): string {
+/** Identifies the script of a call. Each function of a library is a script of its own, whatever the library is called. */
+export function scriptIdOf(call: Pick<ReplayableCall, 'functionName' | 'source'>): string {
+  const { functionName, source } = withoutLibraryName(call);
   return `${functionName ?? ''} ${source}`;
 }
 

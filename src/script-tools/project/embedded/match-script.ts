@@ -48,15 +48,29 @@ export interface SegmentMatch {
   readonly start: number;
 }
 
-export function buildScriptPattern(fragments: readonly Fragment[]): ScriptPattern {
+/** Drops the fragments of a `#!lua` line, which may interpolate the library's name, and blanks the rest of that line. */
+function withoutShebang(fragments: readonly Fragment[]): readonly Fragment[] {
+  const [first, ...others] = fragments;
+  if (first?.kind !== 'known') return fragments;
+  const end = others.findIndex((each) => each.kind === 'known' && each.value.includes('\n'));
+  const last = others[end];
+  if (last?.kind !== 'known' || !/^\s*#!.*\bname=.*$/.test(first.value))
+    return [{ ...first, value: blankShebang(first.value) }, ...others];
+  return [
+    { ...last, value: last.value.replace(/.*/, (rest) => ' '.repeat(rest.length)) },
+    ...others.slice(end + 1),
+  ];
+}
+
+export function buildScriptPattern(all: readonly Fragment[]): ScriptPattern {
+  const fragments = withoutShebang(all);
   const constantSegments: { text: string; readonly fragments: ConstantFragment[] }[] = [];
   const isUnsure = (fragment: Fragment | undefined): boolean =>
     fragment !== undefined && (fragment.kind === 'unknown' || fragment.isGuess === true);
-  for (const [i, piece] of fragments.entries()) {
-    if (piece.kind === 'unknown' || isUnsure(piece)) continue;
+  for (const [i, fragment] of fragments.entries()) {
+    if (fragment.kind === 'unknown' || isUnsure(fragment)) continue;
     if (i === 0 || isUnsure(fragments[i - 1])) constantSegments.push({ text: '', fragments: [] });
     const segment = constantSegments[constantSegments.length - 1]!;
-    const fragment = i === 0 ? { ...piece, value: blankShebang(piece.value) } : piece;
     segment.text += fragment.value.replace(IGNORED_PATTERN, '');
     segment.fragments.push(fragment);
   }
