@@ -3,12 +3,9 @@
  * `tidelock bundle` and `.lua` imports generate these definitions, and give each version of a library its own names.
  */
 
-import { findObserver } from '../../base/debug/observer.ts';
-import { isError } from '../../base/error.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
 import { optionNames, warnOfUnknownOptions } from '../../base/option-name.ts';
 import type { CommandArgument } from '../../base/plain/plain-reply.ts';
-import type { Send } from '../../client/direct-command.ts';
 import { checkKeyCount, splitKeysAndArguments } from '../../client/script/argument.ts';
 import {
   type BufferReply,
@@ -17,11 +14,11 @@ import {
   type ScriptPipeline,
   toTypedReply,
 } from '../../client/script/call.ts';
-import { type Connection, markSent, wasSent } from '../../client/transport/connection.ts';
 import type { Transport } from '../../client/transport/sender.ts';
 import type { ScriptDefinition } from './define-script.ts';
 import { type FilePart, withSourcePositions } from './error-location.ts';
-import { type Master, queueFunctionCall, withMasters } from './function-client.ts';
+import { findPipelineClient, queueFunctionCall, withMasters } from './function-client.ts';
+import { deleteOtherVersions, hasMessage, LibraryLoader } from './library-loader.ts';
 
 /** Describes a function library for `defineLibrary`. */
 export interface LibraryDefinition extends Pick<ScriptDefinition, 'name' | 'files'> {
@@ -43,9 +40,10 @@ export interface ClientLibrary {
   readonly source: string;
   /**
    * Loads the library on every master that doesn't have it. Calls do this by themselves, so you only need it before
-   * `addTo`, or to deploy with another user than the application's.
+   * `addTo`, or to deploy with another user than the application's. With ioredis and node-redis, tidelock sends the
+   * library again whenever the client reconnects, except for node-redis's pools and Sentinel clients.
    *
-   * @throws The client's own error if a master refuses the library or can't be reached.
+   * @throws The client's own error if a master can't be reached, or lacks the library and refuses it.
    */
   load(client: ScriptClient): Promise<void>;
   /**
@@ -90,7 +88,7 @@ export interface ClientFunction<
    */
   buffer(client: ScriptClient, ...args: Args): Promise<BufferReply<Reply>>;
   /**
-   * Adds the call to a pipeline or transaction of ioredis or node-redis. A queued call can't load the library, so await
+   * Adds the call to a pipeline or transaction of ioredis or node-redis. A queued call fails if the library is missing, so await
    * `library.load(client)` first.
    */
   addTo(pipeline: ScriptPipeline, ...args: Args): void;
@@ -132,35 +130,33 @@ export function defineLibrary(definition: LibraryDefinition): ClientLibrary {
   const { name: file, source, files = [{ from: 1, file, line: 1 }] } = definition;
   const name = /^#![^\n]*?[ \t]["']?name=["']?(\w+)/i.exec(source)?.[1];
   if (name === undefined) throw new TypeError(`${file}: a library must start with #!lua name=…`);
-  /** Concurrent calls that miss the library share one load. */
-  const loading = new WeakMap<ScriptClient, Promise<void>>();
+  const loader = new LibraryLoader(name, source);
   const library: ClientLibrary = {
     name,
     source,
     async load(client) {
-      const load =
-        loading.get(client) ??
-        withMasters(client, (masters) => loadOnMasters(masters, library)).finally(() =>
-          loading.delete(client),
-        );
-      loading.set(client, load);
-      await load.catch((error: unknown) => Promise.reject(withSourcePositions(error, files)));
+      await loader
+        .loadEverywhere(client)
+        .catch((error: unknown) => Promise.reject(withSourcePositions(error, files)));
     },
     async deleteOtherVersions(client) {
       const deleted = await withMasters(client, (masters) =>
-        Promise.all(masters.map(({ send }) => deleteOtherVersions(send, name))),
+        Promise.all(masters.map((master) => deleteOtherVersions(master, name))),
       );
       return [...new Set(deleted.flat())].sort();
     },
-    defineFunction: (each) => createLibraryFunction(library, each, files),
+    defineFunction: (each) => createLibraryFunction(each, { library, loader, files }),
   };
   return library;
 }
 
 function createLibraryFunction<Args extends readonly unknown[], Reply>(
-  library: ClientLibrary,
   definition: FunctionDefinition,
-  files: readonly FilePart[],
+  {
+    library,
+    loader,
+    files,
+  }: { readonly library: ClientLibrary; readonly loader: LibraryLoader; readonly files: readonly FilePart[] },
 ): ClientFunction<Args, Reply> {
   warnOfUnknownOptions(definition, FUNCTION_FIELD_NAMES, { ownerName: 'defineFunction' });
   const { name } = definition;
@@ -170,109 +166,54 @@ function createLibraryFunction<Args extends readonly unknown[], Reply>(
     const operands = { ...splitKeysAndArguments(expected, args), wantsBuffers };
     const transport = getTransport(client);
     const callOn = async ({ send, connectionFor }: Transport, owner: object) => {
-      const awaitInstallation = loadAhead(owner as ScriptClient, connectionFor(operands.keys), library);
-      const reply = await send('FCALL', name, operands);
-      if (awaitInstallation !== undefined) await awaitInstallation(connectionFor(operands.keys));
-      return reply;
+      loader.sendAhead(owner as ScriptClient, connectionFor(operands.keys));
+      return send('FCALL', name, operands);
     };
-    let loadError: unknown;
-    for (let loads = 0; ; loads++) {
-      try {
-        const reply = transport.isWrapped?.('FCALL', wantsBuffers)
-          ? await transport.send('FCALL', name, operands)
-          : await (transport.borrow?.(callOn) ?? callOn(transport, client));
-        return toTypedReply(client, reply, wantsBuffers);
-      } catch (error) {
-        if (!isMissingFunction(error)) throw withSourcePositions(error, files);
-        if (loads === MAX_LOAD_ATTEMPTS) throw loadError ?? error;
-      }
-      // A master that is down must not fail calls for keys on the others, so a load error only counts if it mattered.
-      loadError = await library.load(client).catch((error: unknown) => error);
+    const call = () =>
+      transport.isWrapped?.('FCALL', wantsBuffers)
+        ? transport.send('FCALL', name, operands)
+        : (transport.borrow?.(callOn) ?? callOn(transport, client));
+    const reload = () => loader.reload(client, transport.connectionFor(operands.keys));
+    try {
+      return toTypedReply(client, await callWithReloads(call, reload), wantsBuffers);
+    } catch (error) {
+      throw withSourcePositions(error, files);
     }
   };
   const run = (client: ScriptClient, ...args: Args) => send(client, args, false);
   const buffer = (client: ScriptClient, ...args: Args) => send(client, args, true);
-  const addTo = (pipeline: ScriptPipeline, ...args: Args): void =>
-    queueFunctionCall(pipeline, name, splitKeysAndArguments(expected, args));
+  const addTo = (pipeline: ScriptPipeline, ...args: Args): void => {
+    const operands = splitKeysAndArguments(expected, args);
+    queueFunctionCall(pipeline, name, operands);
+    const client = findPipelineClient(pipeline);
+    if (client !== undefined) loader.sendAhead(client, getTransport(client).connectionFor(operands.keys));
+  };
   return Object.assign(run, { buffer, addTo, library, files }) as unknown as ClientFunction<Args, Reply>;
 }
-
-const hasMessage = (error: unknown, message: string): boolean => isError(error) && error.message === message;
 
 /** Whether the server refused the call before running any code, so that it is safe to send it again. */
 const isMissingFunction = (error: unknown): boolean => hasMessage(error, 'ERR Function not found');
 
-/**
- * Sends the library ahead of the first call on a connection, and to the other masters that haven't received it. FCALL
- * must not wait for the replies, or later commands would overtake it.
- * @returns a function to await after the call's reply. If the call has installed the library, it waits for every master
- */
-function loadAhead(client: ScriptClient, connection: Connection | undefined, library: ClientLibrary) {
-  if (connection === undefined || wasSent(connection, library.name)) return undefined;
-  // A schedule and its replay token must not depend on what a connection has sent in earlier schedules.
-  if (findObserver() !== undefined) return undefined;
-  let loads: readonly { readonly master: Master; readonly wasMissing: Promise<boolean> }[] = [];
-  const loadIfNew = async (master: Master) =>
-    !(master.connection && wasSent(master.connection, library.name)) &&
-    loadOnMaster({ ...master, send: master.sendQuietly ?? master.send }, library);
-  // An error only matters if the function is missing. The call then loads the library again, and reports it.
-  const finished = withMasters(client, (masters) => {
-    loads = masters.map((master) => ({ master, wasMissing: loadIfNew(master).catch(() => false) }));
-    return Promise.all(loads.map(({ wasMissing }) => wasMissing));
-  }).catch(() => {});
-  markSent(connection, library.name);
-  return async (used: Connection | undefined) => {
-    // The master that ran the call has already answered the load. If the client can't name it, the first answer decides.
-    const own = loads.find(({ master }) => master.connection === used);
-    const answers = (own === undefined ? loads : [own]).map(({ wasMissing }) => wasMissing);
-    if (answers.length > 0 && (await Promise.race(answers))) await finished;
-  };
-}
-
-/** Waits for every master, and then throws the first error. */
-async function loadOnMasters(masters: readonly Master[], library: ClientLibrary): Promise<void> {
-  const results = await Promise.allSettled(masters.map((master) => loadOnMaster(master, library)));
-  for (const result of results) if (result.status === 'rejected') throw result.reason;
-}
-
-/** Resolves to whether the library was missing. */
-async function loadOnMaster({ send, connection }: Master, { name, source }: ClientLibrary): Promise<boolean> {
-  if (connection !== undefined) markSent(connection, name);
+/** Repeats a call while its function is missing. If it stays missing, the load's error says why. */
+async function callWithReloads(
+  call: () => Promise<unknown>,
+  reload: () => AsyncIterable<unknown>,
+): Promise<unknown> {
+  let failure: unknown;
   try {
-    await send(['FUNCTION', 'LOAD', source]);
-    return true;
+    return await call();
   } catch (error) {
-    if (hasMessage(error, `ERR Library '${name}' already exists`)) return false;
-    throw error;
+    if (!isMissingFunction(error)) throw error;
+    failure = error;
   }
-}
-
-async function deleteOtherVersions(send: Send, name: string): Promise<readonly string[]> {
-  const stem = stripVersionSuffix(name);
-  if (stem === undefined) return [];
-  const listed = (await send([
-    'FUNCTION',
-    'LIST',
-    'LIBRARYNAME',
-    `${stem}__*`,
-  ])) as readonly LibraryListEntry[];
-  const others = listed
-    .map(libraryNameOf)
-    .filter((other) => other !== name && stripVersionSuffix(other) === stem);
-  for (const other of others)
-    await send(['FUNCTION', 'DELETE', other]).catch((error: unknown) => {
-      if (!hasMessage(error, 'ERR Library not found')) throw error;
-    });
-  return others;
-}
-
-/** An entry of FUNCTION LIST, which is an array of names and values in RESP2, and a map or an object in RESP3. */
-type LibraryListEntry =
-  | readonly unknown[]
-  | ReadonlyMap<string, unknown>
-  | { readonly library_name: unknown };
-
-function libraryNameOf(listed: LibraryListEntry): string {
-  if ('library_name' in listed) return String(listed.library_name);
-  return String('get' in listed ? listed.get('library_name') : listed[1]);
+  for (let attempt = 0; attempt < MAX_LOAD_ATTEMPTS; attempt++)
+    for await (const loadError of reload()) {
+      failure = loadError ?? failure;
+      try {
+        return await call();
+      } catch (error) {
+        if (!isMissingFunction(error)) throw error;
+      }
+    }
+  throw failure;
 }

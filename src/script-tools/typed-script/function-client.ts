@@ -4,6 +4,7 @@ import type { Send } from '../../client/direct-command.ts';
 import { whenResponsive } from '../../client/engine/transport.ts';
 import { withoutReconnectOnError } from '../../client/ioredis/expected-error.ts';
 import { type CallingClient, callOnIoredis } from '../../client/ioredis/transport.ts';
+import { identityOf } from '../../client/ioredis/wrapper.ts';
 import {
   bunSenderOf,
   flattenMaps,
@@ -13,7 +14,14 @@ import {
   isGlideClient,
   isGlideCluster,
 } from '../../client/native-client.ts';
-import { isCluster, isSentinel, isSentinelLease, promiseApiOf } from '../../client/node-redis/kind.ts';
+import { optionsOf, unwrapView } from '../../client/node-redis/internals.ts';
+import {
+  isCluster,
+  isPool,
+  isSentinel,
+  isSentinelLease,
+  promiseApiOf,
+} from '../../client/node-redis/kind.ts';
 import { isNodeRedis4Multi, queueInNodeRedis4 } from '../../client/node-redis/multi.ts';
 import { connectionOfNode } from '../../client/node-redis/transport.ts';
 import type { KeysAndArguments } from '../../client/script/argument.ts';
@@ -27,13 +35,29 @@ import {
 import { type Connection, currentConnection } from '../../client/transport/connection.ts';
 import { hasMethod } from '../../client/transport/has-method.ts';
 import { castToStrings, toRawCommand } from '../../client/transport/raw.ts';
+import { addSharedListener } from '../../client/transport/shared-listener.ts';
 import { isUpstash, sendToUpstash } from '../../client/upstash.ts';
 
 export interface Master {
   readonly send: Send;
   /** Replaces `send` for a command that is expected to fail, if the client might react to the error. */
   readonly sendQuietly?: Send;
+  /** Returns each server's reply, if the client hides several masters behind this one. */
+  readonly sendToEach?: (args: readonly string[]) => Promise<readonly unknown[]>;
   readonly connection: Connection | undefined;
+  readonly findReconnecting?: () => Reconnecting | undefined;
+}
+
+/** A client that reports its new connections. */
+interface Reconnecting {
+  /** The same for the client and all its wrappers. */
+  readonly identity: object;
+  /** Adds a listener for the life of the client. Its `send` is for commands that are expected to fail. */
+  onReconnect(listener: (send: Send) => void): void;
+}
+
+interface Emitter {
+  on(event: string, listener: (detail?: unknown) => void): unknown;
 }
 
 type UseMasters<Result> = (masters: readonly Master[]) => Promise<Result>;
@@ -48,37 +72,79 @@ export function withMasters<Result>(client: ScriptClient, use: UseMasters<Result
   const useOne = (send: Send) => use([{ send, connection }]);
   if (isUpstash(client)) return useOne((args) => sendToUpstash(client, args));
   if (isBunClient(client)) return useOne(bunSenderOf(client));
-  if (isGlideClient(client)) return useOne((args) => sendToGlideMasters(client, args));
+  if (isGlideClient(client)) return use([toGlideMaster(client, connection)]);
   if (isEngine(client)) return useOne(async (args) => whenResponsive(client, () => client.call?.(...args)));
   if (isNodeRedis(client)) {
     const nodeRedis = promiseApiOf(client as unknown as NodeRedis);
     if (isCluster(client)) return use(listNodeRedisMasters(nodeRedis));
-    const route = isSentinel(client) || isSentinelLease(client) ? [false] : [];
-    return useOne(async (args) => nodeRedis.sendCommand(...route, [...args]));
+    if (isSentinel(client) || isSentinelLease(client))
+      return useOne(async (args) => nodeRedis.sendCommand(false, [...args]));
+    const send: Send = async (args) => nodeRedis.sendCommand([...args]);
+    return isPool(client)
+      ? useOne(send)
+      : use([{ send, connection, findReconnecting: () => toReconnectingNodeRedis(client) }]);
   }
   const ioredis = client as unknown as Ioredis;
   return hasMethod(client, 'nodes')
     ? withIoredisMasters(ioredis, use)
-    : use([toIoredisMaster(ioredis, connection)]);
+    : use([toIoredisMaster(ioredis, connection, ioredis)]);
 }
 
-function toIoredisMaster(client: Ioredis, connection: Connection | undefined): Master {
-  const send: Send = (args) => callOnIoredis(client, args);
+/** @param owner the application's client: `node` itself, or its cluster */
+function toIoredisMaster(node: Ioredis, connection: Connection | undefined, owner: Ioredis): Master {
   return {
     connection,
-    send,
-    sendQuietly: (args) => withoutReconnectOnError(client, args.at(-1), () => send(args)),
+    send: (args) => callOnIoredis(node, args),
+    sendQuietly: createQuietSend(node),
+    findReconnecting: () => toReconnectingIoredis(owner),
+  };
+}
+
+function createQuietSend(client: Ioredis): Send {
+  return (args) => withoutReconnectOnError(client, args.at(-1), () => callOnIoredis(client, args));
+}
+
+/** A cluster doesn't reconnect to a node. It drops the node's client, and adds a new one when it needs it. */
+function toReconnectingIoredis(client: Ioredis): Reconnecting | undefined {
+  if (!hasMethod(client, 'on')) return undefined;
+  const onReconnect: Reconnecting['onReconnect'] = (listener) => {
+    if (!hasMethod(client, 'nodes'))
+      return addSharedListener(client, 'ready', () => listener(createQuietSend(client)));
+    addSharedListener(client, '+node', (added) => {
+      const master = client.nodes('master').find((node) => node === added);
+      if (master !== undefined && client.status === 'ready') listener(createQuietSend(master));
+    });
+  };
+  return { identity: identityOf(client), onReconnect };
+}
+
+/**
+ * node-redis writes its offline queue together with the handshake, before `ready`. A command that jumps the queue at
+ * `connect` lands between the two.
+ */
+function toReconnectingNodeRedis(view: object | undefined): Reconnecting | undefined {
+  if (view === undefined || !hasMethod(view, 'on')) return undefined;
+  const client = unwrapView(view as NodeRedis);
+  const event = optionsOf(client)?.disableOfflineQueue ? 'ready' : 'connect';
+  const send: Send = async (args) => promiseApiOf(client).sendCommand([...args], { asap: true });
+  return {
+    identity: client,
+    onReconnect: (listener) => addSharedListener(client, event, () => listener(send)),
   };
 }
 
 /** GLIDE itself sends FUNCTION LOAD and DELETE to every master of a cluster, but LIST to just one. */
-async function sendToGlideMasters(client: GlideClient, args: readonly string[]): Promise<unknown> {
-  if (args[1] !== 'LIST' || !isGlideCluster(client)) return flattenMaps(await glideSenderOf(client)(args));
-  const byAddress = await glideSenderOf(client, { route: 'allPrimaries' })(args);
-  return (byAddress as { readonly value: unknown }[]).flatMap(({ value }) => flattenMaps(value));
+function toGlideMaster(client: GlideClient, connection: Connection | undefined): Master {
+  const send: Send = async (args) => flattenMaps(await glideSenderOf(client)(args));
+  if (!isGlideCluster(client)) return { send, connection };
+  const sendToEach = async (args: readonly string[]) => {
+    const byAddress = await glideSenderOf(client, { route: 'allPrimaries' })(args);
+    return (byAddress as { readonly value: unknown }[]).map(({ value }) => flattenMaps(value));
+  };
+  return { send, sendToEach, connection };
 }
 
-interface Ioredis extends CallingClient {
+interface Ioredis extends CallingClient, Emitter {
   readonly status: string;
   fcall(name: string, keyCount: number, ...args: KeysAndArguments['keys']): Promise<unknown>;
   ping(): Promise<unknown>;
@@ -93,7 +159,7 @@ const waitersByCluster = new WeakMap<Ioredis, ((error?: unknown) => void)[]>();
 
 function withIoredisMasters<Result>(cluster: Ioredis, use: UseMasters<Result>): Promise<Result> {
   const useNodes = () =>
-    use(cluster.nodes('master').map((node) => toIoredisMaster(node, currentConnection(node))));
+    use(cluster.nodes('master').map((node) => toIoredisMaster(node, currentConnection(node), cluster)));
   if (cluster.status === 'ready' || cluster.status === 'connect') return useNodes();
   return new Promise((resolve, reject) => {
     const waiters = waitersByCluster.get(cluster) ?? watchDiscovery(cluster);
@@ -116,7 +182,7 @@ function watchDiscovery(cluster: Ioredis): ((error?: unknown) => void)[] {
   return waiters;
 }
 
-interface NodeRedis {
+interface NodeRedis extends Emitter {
   fCall(name: string, options: { readonly keys: string[]; readonly arguments: string[] }): Promise<unknown>;
   /** A Sentinel client takes a read-only flag before the command. */
   sendCommand(...given: readonly unknown[]): Promise<unknown>;
@@ -129,11 +195,21 @@ interface NodeRedis {
 function listNodeRedisMasters(cluster: NodeRedis): readonly Master[] {
   return (cluster.masters ?? cluster.getMasters()).map((node) => ({
     connection: connectionOfNode(node),
+    findReconnecting: () => toReconnectingNodeRedis(node.client),
     send: async (args) => {
       const client = hasMethod(node.client, 'sendCommand') ? node.client : await cluster.nodeClient(node);
       return client?.sendCommand([...args]);
     },
   }));
+}
+
+/**
+ * Returns the client that will send a pipeline. Only ioredis reveals it. A lazy client is left alone, because a command
+ * would connect it, and the application's own `connect()` would then throw.
+ */
+export function findPipelineClient(pipeline: object): ScriptClient | undefined {
+  const { redis } = pipeline as { readonly redis?: ScriptClient & Pick<Ioredis, 'status'> };
+  return hasMethod(redis, 'fcall') && redis?.status !== 'wait' ? redis : undefined;
 }
 
 /** Queues FCALL in a pipeline or transaction of ioredis, node-redis or GLIDE. */

@@ -75,7 +75,7 @@ it.each<[string, ScriptClient, readonly Engine[]]>([
   async (_name, client, servers) => {
     const [old, current] = [addBy(1), addBy(100)];
     expect(await old(client, 'a')).toEqual([1, 'ok']);
-    expect(servers.map(countLibraries)).toEqual(servers.map(() => 1));
+    await expect.poll(() => servers.map(countLibraries), { timeout: 10_000 }).toEqual(servers.map(() => 1));
     expect(await current(client, 'a')).toEqual([101, 'ok']);
     expect(await old.buffer(client, 'a')).toEqual([102, Buffer.from('ok')]);
     expect(await current.library.deleteOtherVersions(client)).toEqual([old.library.name]);
@@ -98,7 +98,7 @@ function coalesceReplies({ stream }: Redis, last: string): void {
 }
 
 it.each([
-  ['waits for the other masters if it installs the library', false],
+  ["doesn't wait for the other masters if it installs the library", false],
   ["doesn't wait for the other masters if its own has the library", true],
 ])('a call whose reply arrives together with that of the load %s', async (_title, isInstalled) => {
   const [add, own, client] = [addBy(1), cluster.masterOf('a'), new IoCluster(cluster.addresses)];
@@ -115,7 +115,10 @@ it.each([
   const early = await Promise.race([call, client.get('a').then(() => 'pending')]);
   for (const other of others) other.resume();
   await expect.poll(() => masters.map(countLibraries), { timeout: 10_000 }).toEqual([1, 1, 1]);
-  expect([early, await call]).toEqual([isInstalled ? [1, 'ok'] : 'pending', [1, 'ok']]);
+  expect([early, await call]).toEqual([
+    [1, 'ok'],
+    [1, 'ok'],
+  ]);
 });
 
 it('loads each version once, however the calls of two versions alternate or overlap', async () => {
@@ -168,6 +171,28 @@ it('queues calls in transactions once the library is loaded', async () => {
   add.addTo(second, 'a');
   expect(await first.exec()).toEqual([[null, [1, 'ok']]]);
   expect(await second.exec()).toEqual([[2, 'ok']]);
+});
+
+it('load() waits for every master', async () => {
+  const stalled = masters.find((each) => each !== cluster.masterOf('a').engine)!;
+  stalled.stall();
+  const load = addBy(1).library.load(ioCluster);
+  await ioCluster.get('a');
+  const early = await Promise.race([load, ioCluster.get('a').then(() => 'pending')]);
+  stalled.resume();
+  await load;
+  expect([early, masters.map(countLibraries)]).toEqual(['pending', [1, 1, 1]]);
+});
+
+it("doesn't load a version again after the same client has deleted it", async () => {
+  const [old, current] = [addBy(1), addBy(100)];
+  const client = new Redis(port, { retryStrategy: () => 1 });
+  onTestFinished(() => client.disconnect());
+  for (const { library } of [old, current]) await library.load(client);
+  await current.library.deleteOtherVersions(client);
+  engine.call('FUNCTION', 'FLUSH');
+  await new Promise((resolve) => client.once('ready', resolve).disconnect(true));
+  expect(await client.function('LIST')).toEqual([expect.arrayContaining([current.library.name])]);
 });
 
 it('rejects a source that is not a library, and a first argument that is not a client', async () => {

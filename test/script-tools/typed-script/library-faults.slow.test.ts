@@ -1,0 +1,178 @@
+/** Runs one table of faults on redis-server against a typed function, with a typed script as its control. */
+import { Cluster, Redis } from 'ioredis';
+import { createClient, createCluster } from 'redis';
+import { createClient as createClient4 } from 'redis-4.7';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { defineLibrary, defineScript, type ScriptClient, type ScriptPipeline } from '../../../src/scripts.ts';
+import { freePort } from '../../support/redis/guarded-server.ts';
+import { oracleAvailable } from '../../support/redis/oracle.ts';
+import { RedisProcess } from '../../support/redis/redis-process.ts';
+import { until } from '../../support/until.ts';
+
+type Client = ScriptClient & {
+  get(key: string): Promise<unknown>;
+  multi(): ScriptPipeline & { exec(): Promise<unknown> };
+  once(event: string, listener: () => void): unknown;
+};
+
+const host = '127.0.0.1';
+const ignore = () => {};
+let versionCount = 0;
+
+/** Returns the same code as a script and as a function, in a version that no server has seen. */
+function defineVersion(command: 'INCR' | 'EXISTS') {
+  const name = `version${++versionCount}`;
+  const body = `return redis.call('${command}', KEYS[1])`;
+  const flags = command === 'EXISTS' ? "'no-writes'" : '';
+  const library = defineLibrary({
+    name,
+    source: `#!lua name=${name}\nredis.register_function{ function_name='${name}', flags={${flags}}, callback=function(KEYS) ${body} end }`,
+  });
+  const callers = [
+    defineScript({ name, keys: 1, source: `${body} -- ${name}` }),
+    library.defineFunction({ name, keys: 1 }),
+  ];
+  // The tag is in the first half of the slots.
+  const keyOf = (index: number) => `{b}${name}:${index}`;
+  return {
+    library,
+    /** Resolves to the script's and the function's reply or error code. */
+    call: (client: Client) =>
+      Promise.all(
+        callers.map((run, i) => run(client, keyOf(i)).catch((error: Error) => error.message.split(' ')[0])),
+      ),
+    /** Resolves to the counters after one transaction with both. */
+    async transact(client: Client) {
+      const batch = client.multi();
+      for (const [i, caller] of callers.entries()) caller.addTo(batch, keyOf(i));
+      await batch.exec().catch(ignore);
+      return Promise.all(callers.map(async (_, i) => Number(await client.get(keyOf(i)))));
+    },
+  };
+}
+
+async function open(client: {
+  on(event: 'error', listener: () => void): unknown;
+  connect(): Promise<unknown>;
+  disconnect(): unknown;
+}): Promise<Client> {
+  client.on('error', ignore);
+  await client.connect();
+  onTestFinished(async () => void (await client.disconnect()));
+  return client as unknown as Client;
+}
+
+const IOREDIS = { lazyConnect: true, maxRetriesPerRequest: null, retryStrategy: () => 20 };
+const socketOf = (port: number) => ({ socket: { host, port, reconnectStrategy: () => 20 } });
+
+describe.skipIf(!oracleAvailable).each<[string, (port: number) => Promise<Client>]>([
+  ['ioredis', (port) => open(new Redis(port, host, IOREDIS))],
+  [
+    'ioredis with auto-pipelining',
+    (port) => open(new Redis(port, host, { ...IOREDIS, enableAutoPipelining: true })),
+  ],
+  ['node-redis', (port) => open(createClient(socketOf(port)))],
+  ['node-redis 4', (port) => open(createClient4(socketOf(port)))],
+])('with %s', (_, connect) => {
+  async function start() {
+    const server = await RedisProcess.start();
+    onTestFinished(() => server.stop());
+    return { server, client: await connect(server.port) };
+  }
+
+  it.each(['call', 'transact'] as const)('both %s during and after an empty restart', async (use) => {
+    const [{ server, client }, version] = [await start(), defineVersion('INCR')];
+    await version.library.load(client);
+    const kill = () =>
+      Promise.all([new Promise<void>((resolve) => client.once('reconnecting', resolve)), server.kill()]);
+    await kill();
+    const [during] = await Promise.all([version[use](client), server.restartEmpty()]);
+    await kill();
+    await server.restartEmpty();
+    await client.get('b');
+    expect({ during, after: await version[use](client) }).toEqual({ during: [1, 1], after: [1, 1] });
+  });
+
+  it('after a flush, a transaction misses only the function, until a call has loaded it', async () => {
+    const [{ server, client }, version] = [await start(), defineVersion('INCR')];
+    await version.call(client);
+    for (const kind of ['SCRIPT', 'FUNCTION']) await server.call(kind, 'FLUSH');
+    expect(await version.transact(client)).toEqual([2, 1]);
+    expect(await version.call(client)).toEqual([3, 2]);
+    expect(await version.transact(client)).toEqual([4, 3]);
+  });
+
+  it.each([
+    ['READONLY', 'REPLICAOF 127.0.0.1 PORT', 'REPLICAOF NO ONE'],
+    ['OOM', 'CONFIG SET maxmemory 1', 'CONFIG SET maxmemory 0'],
+    ['NOREPLICAS', 'CONFIG SET min-replicas-to-write 1', 'CONFIG SET min-replicas-to-write 0'],
+    ['NOPERM', 'ACL SETUSER default -function|load', 'ACL SETUSER default +@all'],
+  ])('while loading fails with %s, only a new version of the function fails', async (code, fault, repair) => {
+    const [{ server, client }, deployed, next] = [
+      await start(),
+      defineVersion('EXISTS'),
+      defineVersion('EXISTS'),
+    ];
+    await server.call('FUNCTION', 'LOAD', deployed.library.source);
+    await server.call(...fault.replace('PORT', String(await freePort())).split(' '));
+    expect(await deployed.call(client)).toEqual([0, 0]);
+    await deployed.library.load(client);
+    expect(await next.call(client)).toEqual([0, code]);
+    await expect(next.library.load(client)).rejects.toThrow(code);
+    await server.call(...repair.split(' '));
+    expect(await next.call(client)).toEqual([0, 0]);
+  });
+});
+
+describe.skipIf(!oracleAvailable)('on a cluster', () => {
+  let own: RedisProcess;
+  let other: RedisProcess;
+  const untilUp = (server: RedisProcess) =>
+    until('the cluster to be up', async () => (await server.call('CLUSTER', 'INFO')).includes('state:ok'));
+
+  beforeAll(async () => {
+    const startNode = (bus: number) =>
+      RedisProcess.start([
+        '--cluster-enabled',
+        'yes',
+        '--cluster-port',
+        String(bus),
+        '--cluster-announce-ip',
+        host,
+      ]);
+    own = await startNode(await freePort());
+    const bus = await freePort();
+    other = await startNode(bus);
+    await own.call('CLUSTER', 'ADDSLOTSRANGE', '0', '8191');
+    await other.call('CLUSTER', 'ADDSLOTSRANGE', '8192', '16383');
+    await own.call('CLUSTER', 'MEET', host, String(other.port), String(bus));
+    await Promise.all([own, other].map(untilUp));
+  });
+  afterAll(() => Promise.all([own.stop(), other.stop()]));
+
+  const connectBoth = () =>
+    Promise.all([
+      open(new Cluster([{ host, port: own.port }], { lazyConnect: true })),
+      open(createCluster({ rootNodes: [socketOf(own.port)] })),
+    ]);
+
+  it('both answer while another master is frozen, also after a flush', async () => {
+    const clients = await connectBoth();
+    other.stall();
+    onTestFinished(() => other.resume());
+    for (const client of clients) {
+      const version = defineVersion('INCR');
+      expect(await version.call(client)).toEqual([1, 1]);
+      for (const kind of ['SCRIPT', 'FUNCTION']) await own.call(kind, 'FLUSH');
+      expect(await version.call(client)).toEqual([2, 2]);
+    }
+  });
+
+  it("both run in a transaction after their master's empty restart", async () => {
+    const pairs = (await connectBoth()).map((client) => ({ client, version: defineVersion('INCR') }));
+    for (const { client, version } of pairs) await version.library.load(client);
+    await own.restartEmpty();
+    await untilUp(own);
+    for (const { client, version } of pairs) expect(await version.transact(client)).toEqual([1, 1]);
+  });
+});
