@@ -46,7 +46,10 @@ export async function explain(args: readonly string[], { root }: { readonly root
   }
   search.includeJoinedScripts(mentions);
   const results = mentions.map((mention) => ({ mention, matches: findMatches(mention, search) }));
-  const sections = results.map(({ mention, matches }) => formatResult(mention, matches, root));
+  const sections = results.map(({ mention, matches }) => [
+    ...formatResult(mention, matches, root),
+    ...(matches.length === 0 ? describeIncompleteLibraries(mention, search, root) : []),
+  ]);
   if (results.some(({ matches }) => matches.length === 0))
     sections.push([
       'Looked in:',
@@ -234,6 +237,20 @@ function formatResult(mention: CountedMention, matches: readonly Match[], root: 
       ...advice,
     ];
   return formatMatch(mention, match, { root, details, advice });
+}
+
+function describeIncompleteLibraries(
+  { functionName }: Mention,
+  search: ScriptSearch,
+  root: string,
+): readonly string[] {
+  if (functionName === undefined) return [];
+  return search
+    .findIncompleteLibraries(functionName)
+    .map(
+      ({ file, line }) =>
+        `  It may be in the library at ${toDisplayPath(root, file)}:${line}, whose code is only complete at run time.`,
+    );
 }
 
 function formatMatch(

@@ -50,3 +50,16 @@ export function fitToFunction(
   }
   return undefined;
 }
+
+/** Whether a library with code that is only known at run time seems to register this function. */
+export function mayRegisterAtRunTime(script: EmbeddedScript, functionName: string): boolean {
+  if (!isLibrary(script.text) || completeSource(script) !== undefined) return false;
+  const names = listFunctionNames(fromText(assembleScript(script.fragments, () => UNKNOWN_NAME).text));
+  return (
+    fitToFunction(
+      script.text,
+      names.filter((name) => name !== UNKNOWN_NAME),
+      functionName,
+    ) !== undefined
+  );
+}

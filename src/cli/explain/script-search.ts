@@ -27,7 +27,7 @@ import {
 import { LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
 import type { Project } from '../../script-tools/project/project.ts';
 import { findJoinedScripts, JOINED_SCRIPTS_DESCRIPTION } from './joined-script.ts';
-import { completeSource, fitToFunction, listFunctionNames } from './library-source.ts';
+import { completeSource, fitToFunction, listFunctionNames, mayRegisterAtRunTime } from './library-source.ts';
 import { keepClosestFiles, type Mention, ratePath } from './mention.ts';
 import { createVersionFinder } from './script-version.ts';
 
@@ -267,6 +267,13 @@ export class ScriptSearch {
     }
     const unsaved = possible.filter(({ versionOf }) => versionOf === undefined);
     return unsaved.length > 0 ? unsaved : possible;
+  }
+
+  /** Returns the start of each library in the project that may contain a function, but whose text isn't known. */
+  findIncompleteLibraries(functionName: string): readonly LineOrigin[] {
+    return this.#locator.project.scripts
+      .filter((script) => mayRegisterAtRunTime(script, functionName))
+      .flatMap(({ origins }) => origins.slice(0, 1));
   }
 
   #functionNamesOf({ source }: Candidate): readonly string[] {

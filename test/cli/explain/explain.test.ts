@@ -355,6 +355,16 @@ it.each([
   expect(await run(FUNCTION_ERROR.replace('buy', 'sell'))).toMatchObject({ code: 1 });
 });
 
+it("points to a library with unknown code, but doesn't guess the line", async () => {
+  enterProject({
+    'shop.js': `export const load = (redis, code) => redis.function('LOAD', \`${libraryWith(`\${code}`)}\`);`,
+  });
+  expect(await run(FUNCTION_ERROR)).toEqual({
+    code: 1,
+    text: expect.stringContaining('It may be in the library at shop.js:1,'),
+  });
+});
+
 it('prefers the current source of a library to saved versions that fit equally well', async () => {
   enterProject({ 'shop.lua': libraryWith('local count return count + 1') });
   saveScripts(
