@@ -37,7 +37,7 @@ function findMissingPrograms(): readonly string[] {
     ...(existsSync(join(TEST_DATABASES_DIRECTORY, 'node_modules/better-sqlite3'))
       ? []
       : ['the database drivers']),
-    ...(['bun', 'newest bun', 'deno', 'glide', 'wrangler'] as const).filter((name) => !isInstalled(name)),
+    ...(['bun', 'deno', 'glide', 'wrangler'] as const).filter((name) => !isInstalled(name)),
   ];
 }
 
