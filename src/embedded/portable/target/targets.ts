@@ -32,8 +32,8 @@ const CLUSTER_RULES: Target['rules'] = {
   'several-slots': failingBehaviour(CROSS_SLOT_ERROR),
   'no-cluster': failingBehaviour("ERR Can not run script on cluster, 'no-cluster' flag is set."),
   'library-load': unknownBehaviour(
-    'check that you send FUNCTION LOAD to every master. ioredis and node-redis send it to one, and calls on the others fail with "ERR Function not found". ' +
-      "tidelock's typed functions and GLIDE load every master",
+    'check that you send FUNCTION LOAD to every master. ioredis and older node-redis send it to one, and calls on the others fail with "ERR Function not found". ' +
+      "tidelock's typed functions, node-redis 6.4 and GLIDE load every master",
   ),
   'foreign-key': { verdict: 'some-nodes', reply: NON_LOCAL_KEY_ERROR },
   'foreign-key-of-strict': failingBehaviour(
