@@ -72,7 +72,7 @@ const RESTRICTED: readonly (readonly [code: RegExp, files: RegExp, instead: stri
   ],
   [
     /\bfindObserver\(/,
-    /\/(observer|async-context|diagnosis|sql-fence|engine\/transport|define-library)\.ts$/,
+    /\/(observer|async-context|diagnosis|sql-fence|engine\/transport|library-loader)\.ts$/,
     'behave the same under the race explorer, with runOutsideSchedule if necessary',
   ],
   [
@@ -118,6 +118,8 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'client/script/call.ts transportsByClient': "one entry for each of the user's clients, held weakly",
   'client/script/call.ts warnedClients': "one entry for each of the user's clients, held weakly",
   'script-tools/typed-script/function-client.ts waitersByCluster':
+    "one entry for each of the user's clients, held weakly",
+  'script-tools/typed-script/library-loader.ts keptSourcesByClient':
     "one entry for each of the user's clients, held weakly",
   'client/glide.ts identitiesByClient': "one entry for each of the user's clients, held weakly",
   'client/direct-command.ts probesByClient': "one entry for each of the user's clients, held weakly",
