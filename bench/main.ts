@@ -26,6 +26,7 @@ const BENCHMARKS = [
   'lock/minority',
   'lock/restart',
   'lock/fence',
+  'lock/failover',
 ];
 const selectedNames = process.argv.slice(2);
 const unknownNames = selectedNames.filter((name) => name !== 'page' && !BENCHMARKS.includes(name));
