@@ -25,6 +25,7 @@ const EXPORTED_OPTION_NAMES = [
   'always',
   'refused',
   'cacheKeys',
+  'ignore',
   'steps',
   'client',
   'sharesClient',
@@ -36,20 +37,17 @@ const EXPORTED_OPTION_NAMES = [
 export async function race(file: string, { svg, ...flags }: RaceCliOptions): Promise<void> {
   try {
     if (svg !== undefined) assertReplaceable(svg, { inputs: [file] });
-    const { tried, isComplete, preemptions } = await explore({
-      ...(await readOptions(resolve(file))),
-      ...flags,
-    });
+    const options = { ...(await readOptions(resolve(file))), ...flags };
+    const { tried, isComplete, isConclusive, preemptions, summary } = await explore(options);
     const scope = flags.order === undefined ? 'any interleaving' : `the schedule ${flags.order}`;
     const count = `${tried} ${tried === 1 ? 'schedule' : 'schedules'} tried`;
     const bound = Number.isFinite(preemptions)
       ? ` Shared variables were checked with up to ${preemptions} preemptions.`
       : '';
-    console.log(
-      isComplete
-        ? `No race in ${scope} (${count}).${bound}`
-        : `No race found, but the search is incomplete (${count}).`,
-    );
+    if (isComplete) console.log(`No race in ${scope} (${count}).${bound}`);
+    else console.log(`No race found${isConclusive ? '' : ', but the search is incomplete'} (${count}).`);
+    if (isConclusive && (options.ignore || options.faults?.includes('lost lock')))
+      console.log(`Result: ${summary}.`);
   } catch (error) {
     if (error instanceof RaceFound) {
       const again = `npx tidelock race ${file} --order ${quoteForShell(error.order)}`;

@@ -1,4 +1,5 @@
 /** `explore`: runs concurrent callers in every interleaving, and rejects with the simplest one that fails. */
+
 import { dirname } from 'node:path';
 import type { Redis } from 'ioredis';
 import type { RedisClientType } from 'redis';
@@ -17,15 +18,23 @@ import { ModuleLoader } from './load/module-loader.ts';
 import { checkExploreOptions, type ExploreOptions } from './option.ts';
 import { findClientLibrary } from './redis/client.ts';
 import { type AssertionSource, adviseOnResults } from './report/advice.ts';
-import { findSearchCaveats, listBlindSpots, type SearchCaveats } from './report/coverage.ts';
-import { describeLostLock } from './report/lost-lock.ts';
+import {
+  describeIgnoredData,
+  describeKeyLocks,
+  findSearchCaveats,
+  listBlindSpots,
+  type SearchCaveats,
+} from './report/coverage.ts';
+import { adviseOnIgnoring, describeLostLock } from './report/lost-lock.ts';
 import { formatRaceHeadline, RaceFound } from './report/race-found.ts';
 import { buildTable, type Table } from './report/row.ts';
 import { drawSchedule } from './report/schedule-svg.ts';
 import { formatTable } from './report/table-text.ts';
 import { findCallSite, isUserFrame, type SourceMapper } from './runtime/call-site.ts';
+import { IgnoredData } from './runtime/ignored-data.ts';
 import { createScenario } from './scenario.ts';
 import { MAX_MOVES } from './schedule/execution.ts';
+import { losesLock } from './schedule/move.ts';
 import { formatReplayCode, parseReplayCode } from './schedule/replay-code.ts';
 import { Sandbox } from './schedule/sandbox.ts';
 import { Budget } from './search/budget.ts';
@@ -43,9 +52,12 @@ export interface Exploration {
   /**
    * Whether the search covered every interleaving of the steps (or, with the `schedule` option, that one schedule), and
    * needed no guess. It is `false` if the budget ran out, if an outcome may or may not be a race, or if the callers used
-   * something that `explore` doesn't control, such as a socket of an unknown driver.
+   * something that `explore` doesn't control, such as a socket of an unknown driver. With `lost lock`, it is also
+   * `false` if only the sweep was finished, which passes without a warning.
    */
   readonly isComplete: boolean;
+  /** Whether the search is complete, or has finished the sweep for `lost lock` with nothing to warn about. */
+  readonly isConclusive: boolean;
   /**
    * The number of preemptions up to which races on shared variables were checked, or `Infinity` if all orders were. It is
    * at least 2 after a complete search.
@@ -53,7 +65,8 @@ export interface Exploration {
   readonly preemptions: number;
   /**
    * `'all orders'` after a complete search, followed by the bound in `preemptions` if there is one. After an incomplete
-   * search, explains what wasn't checked and how to fix that.
+   * search, explains what wasn't checked and how to fix that. After a sweep, says what was checked, as in
+   * `'survived the loss of wallet:7 at each of 15 steps'`.
    */
   readonly summary: string;
 }
@@ -138,6 +151,8 @@ async function exploreInSandbox(options: ExploreOptions, exploreCallStack: strin
   const nowMs = readTestClock();
   const sandbox = await Sandbox.open({
     hasReplica,
+    losesLocks: faults.includes('lost lock') || losesLock(code?.moves ?? []),
+    ignored: new IgnoredData(options.ignore ?? []),
     sharesClient,
     environment: applicationEnv(),
     nowMs,
@@ -224,7 +239,7 @@ function describeClockBoundaryRestart(
 
 function createSearchResult(coverage: SearchCoverage, context: ReportContext): Exploration {
   const { runner, clockBoundaryNote, isStartTimePinned } = context;
-  let { incompleteReasons, warnings } = findSearchCaveats(runner, coverage);
+  let { incompleteReasons, warnings, sweepSummary } = findSearchCaveats(runner, coverage);
   // A pinned time is part of the test. With the real clock, `isComplete` must not depend on when the test runs.
   if (clockBoundaryNote !== undefined && isStartTimePinned)
     incompleteReasons = [...incompleteReasons, clockBoundaryNote];
@@ -235,7 +250,14 @@ function createSearchResult(coverage: SearchCoverage, context: ReportContext): E
     : '';
   const hasCollision = coverage.collision !== undefined;
   return createResult(
-    { incompleteReasons, warnings, preemptions, hasCollision, summary: `all orders${bound}` },
+    {
+      incompleteReasons,
+      warnings,
+      preemptions,
+      hasCollision,
+      sweepSummary,
+      summary: `all orders${bound}${describeKeyLocks(runner)}`,
+    },
     context,
   );
 }
@@ -244,24 +266,33 @@ type Findings = SearchCaveats &
   Pick<Exploration, 'preemptions' | 'summary'> & { readonly hasCollision?: boolean };
 
 function createResult(findings: Findings, context: ReportContext): Exploration {
-  const { incompleteReasons, warnings, preemptions } = findings;
+  const { incompleteReasons, warnings, preemptions, sweepSummary } = findings;
   const { runner, exploreCallStack: stack, mapper, triedScheduleCount: tried } = context;
-  const isComplete = incompleteReasons.length === 0;
+  const isConclusive = incompleteReasons.length === 0;
   // Test runners show a warning under the test's name, whereas the result of a passing test is easy to miss.
-  if (!isComplete || warnings.length > 0) {
+  if (!isConclusive || warnings.length > 0) {
     const place = findCallSite({ error: { stack }, previous: undefined }, mapper).userLocation ?? 'this test';
     const [doubt] = runner.doubts.likeliestFirst;
-    const verdict = isComplete
+    const verdict = isConclusive
       ? 'found no race, but'
       : doubt || findings.hasCollision
         ? 'may have found a race, so the search is incomplete:'
         : 'found no race, but the search is incomplete:';
     const warning = `explore() at ${place} ${verdict} ${[...incompleteReasons, ...warnings].join('.\nAlso, ')}.`;
     console.warn(doubt ? `${warning}\n\n${formatTable(buildRunTable(doubt.run, context))}` : warning);
-    if (!isComplete) warnInCi(warning);
+    if (!isConclusive) warnInCi(warning);
   }
-  const summary = isComplete ? findings.summary : incompleteReasons.join('. Also, ');
-  return { tried, runs: runner.callerRunCount, isComplete, preemptions, summary };
+  const summary =
+    (isConclusive ? (sweepSummary ?? findings.summary) : incompleteReasons.join('. Also, ')) +
+    describeIgnoredData(runner);
+  return {
+    tried,
+    runs: runner.callerRunCount,
+    isComplete: isConclusive && sweepSummary === undefined,
+    isConclusive,
+    preemptions,
+    summary,
+  };
 }
 
 function formatRunAsReplayCode({ moves, scope }: Run, { allCallersScope, sandbox }: Runner): string {
@@ -302,7 +333,7 @@ async function createRaceFound(run: Run, schedule: string, context: ReportContex
   const title = formatRaceHeadline(run);
   const table = buildRunTable(run, context);
   const count = `${tried} ${tried === 1 ? 'schedule' : 'schedules'} tried.`;
-  const advice = await adviseOnResults(run, () => loadAssertionSource(context));
+  const advice = adviseOnIgnoring(run) ?? (await adviseOnResults(run, () => loadAssertionSource(context)));
   const reproduction = `${count} To reproduce: ${replayCommand(schedule, exploreCallStack)}`;
   const message = [
     title,

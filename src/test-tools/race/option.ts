@@ -112,6 +112,18 @@ export interface ExploreOptions<Client = Untyped> {
    */
   readonly cacheKeys?: readonly string[];
   /**
+   * The Redis keys, tables and collections that the default check doesn't compare, such as a rate limiter's counters or an
+   * audit log. `*` matches any characters. The result's `summary` lists what was ignored.
+   *
+   * @defaultValue `[]`
+   *
+   * @example
+   * ```ts
+   * await explore({ clients: [buy, buy], faults: ['lost lock'], ignore: ['rate:*', 'audit_log'] });
+   * ```
+   */
+  readonly ignore?: readonly string[];
+  /**
    * A module to load again for every call, as if each caller were a separate process. Pass a path relative to the
    * working directory, or a URL. The callers then receive the module's exports as their first argument, and a Redis
    * client as their second.
@@ -172,7 +184,7 @@ export interface ExploreOptions<Client = Untyped> {
    */
   readonly seconds?: number;
   /**
-   * The maximum number of schedules to try, instead of the default budget.
+   * The maximum number of schedules to try, instead of the default budget. With `lost lock`, the sweep may try as many again.
    *
    * @defaultValue as many as the default budget allows
    */
@@ -189,6 +201,7 @@ const OPTION_NAMES = optionNames<ExploreOptions>({
   always: true,
   refused: true,
   cacheKeys: true,
+  ignore: true,
   load: true,
   client: true,
   sharesClient: true,
@@ -217,12 +230,13 @@ const OPTION_ALIASES = {
 const MAX_CALLERS = 26;
 
 const isFunction = (value: unknown): boolean => typeof value === 'function';
+const isStringArray = (value: unknown): boolean => Array.isArray(value) && value.every((each) => typeof each === 'string');
 
 /** @throws TypeError or RangeError that names the wrong option */
 export function checkExploreOptions(options: ExploreOptions): void {
   checkOptions(options, OPTION_NAMES, { ownerName: 'explore', aliases: OPTION_ALIASES });
   const { clients, background = [], client = 'ioredis', load } = options ?? {};
-  const { faults = [], steps = [], cacheKeys = [] } = options ?? {};
+  const { faults = [], steps = [], cacheKeys = [], ignore = [] } = options ?? {};
   if (!Array.isArray(background) || !background.every(isFunction))
     throw new TypeError('background must be an array of functions');
   if (!Array.isArray(clients) || clients.length + background.length === 0 || !clients.every(isFunction))
@@ -236,8 +250,9 @@ export function checkExploreOptions(options: ExploreOptions): void {
   for (const name of ['sharesMemory', 'restoreDatabase'] as const)
     if (options[name] !== undefined) checkBoolean(name, options[name]);
   warnOfNonBooleans({ sharesClient: options.sharesClient });
-  if (!Array.isArray(cacheKeys) || cacheKeys.some((each) => typeof each !== 'string'))
+  if (!isStringArray(cacheKeys))
     throw new TypeError("cacheKeys must be an array of keys or patterns, such as ['price:*']");
+  if (!isStringArray(ignore)) throw new TypeError("ignore must be an array of keys, tables or patterns, such as ['rate:*', 'audit_log']");
   if (!isFunction(client) && client !== 'ioredis' && client !== 'redis')
     throw new TypeError("client must be 'ioredis', 'redis', or a function that returns a client");
   if (load !== undefined && typeof load !== 'string' && !(load instanceof URL))

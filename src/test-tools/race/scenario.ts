@@ -1,10 +1,11 @@
 /** Binds the user's options to the sandbox: gives each function its client, and runs it in the right context. */
-import { fromText } from '../../base/bytes.ts';
+
 import { CallResult } from './check/call-result.ts';
 import type { ModuleLoader } from './load/module-loader.ts';
 import { checkStepTargets, type ExploreOptions } from './option.ts';
 import { attachWorld, createClientFactory } from './redis/client.ts';
 import { createLockWorld } from './runtime/globals.ts';
+import { createKeyMatcher } from './runtime/ignored-data.ts';
 import type { Caller } from './schedule/execution.ts';
 import type { Sandbox } from './schedule/sandbox.ts';
 import type { Scenario } from './search/runner.ts';
@@ -76,15 +77,6 @@ export function createScenario(
       ((results) =>
         sandbox.runHook('`finally`', async () => atEnd(await source.clientForHook(atEnd), results))),
   };
-}
-
-function createKeyMatcher(patterns: readonly string[]): (key: string) => boolean {
-  const toSource = (pattern: string) =>
-    fromText(pattern)
-      .replace(/[^\w*]/g, '\\$&')
-      .replaceAll('*', '.*');
-  const expressions = patterns.map((pattern) => new RegExp(`^${toSource(pattern)}$`, 's'));
-  return (key) => expressions.some((expression) => expression.test(key));
 }
 
 /** Creates the clients that the user's functions receive. `setup` and `finally` keep one for all schedules. */

@@ -6,7 +6,7 @@ import { type ExploreOptions, explore } from '../../../src/race.ts';
 export async function warningOf(options: ExploreOptions): Promise<string> {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   try {
-    expect(await explore(options)).toMatchObject({ isComplete: false });
+    expect(await explore(options)).toMatchObject({ isComplete: false, isConclusive: false });
     return String(warn.mock.lastCall?.[0]);
   } finally {
     warn.mockRestore();

@@ -1,5 +1,5 @@
 /** Hooks for the MongoDB driver, which Mongoose uses. Every command passes through `executeOperation`. */
-import type { Library, LoadedModule } from '../base/library.ts';
+import { findPrototype, type Library, type LoadedModule } from '../base/library.ts';
 import type { Method, Patches } from '../base/patches.ts';
 import {
   type Database,
@@ -11,7 +11,7 @@ import {
 
 export const MONGODB: Library<QueryRouter> = {
   packages: ['mongodb'],
-  modules: [{ file: 'lib/operations/execute_operation.js', intercept: interceptOperations }],
+  modules: [{ file: 'lib/operations/execute_operation.js', intercept: interceptOperations }, { file: 'lib/mongo_client.js', intercept: interceptHeartbeats }],
 };
 
 interface Client {
@@ -67,6 +67,16 @@ function interceptOperations({ exports }: LoadedModule, router: QueryRouter, pat
       });
       return callback === undefined ? result : forwardToCallback(result, callback);
     },
+  );
+}
+
+/**
+ * Mongoose dates each heartbeat with the global `Date`, and compares that with a real one that it has saved. With a virtual date,
+ * it would take the connection for dead after two heartbeats, and buffer all queries.
+ */
+function interceptHeartbeats({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
+  patches.intercept(findPrototype(exports, 'MongoClient') ?? {}, 'emit', (emit, client, args) =>
+    args[0] === 'serverHeartbeatSucceeded' ? router.runWithRealDate(() => emit.apply(client, args)) : emit.apply(client, args),
   );
 }
 

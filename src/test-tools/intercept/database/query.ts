@@ -67,6 +67,8 @@ export interface QueryRouter {
    * timers, and a callback in `args` continues as the code that made the call.
    */
   runInternally(method: Method, self: unknown, args: readonly unknown[]): unknown;
+  /** Runs synchronous code with the real `Date.now`. */
+  runWithRealDate(work: () => unknown): unknown;
   /** Reports work that can't be blocked by a caller, such as a handshake. Call the result when it has finished. */
   beginBackgroundWork(): () => void;
   /** Reports that the running code opens a connection. */

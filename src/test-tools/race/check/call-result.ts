@@ -118,8 +118,17 @@ function readStatus(value: unknown): unknown {
   return typeof status === 'number' ? status : statusCode;
 }
 
-/** `declared` if a result means "I did nothing, try again" by definition, and `guessed` if it only may. */
-export type RefusalKind = 'declared' | 'guessed' | undefined;
+/** The reason to believe that a result means "I did nothing, try again". */
+export type RefusalKind =
+  /** It does by definition. */
+  | 'declared'
+  /** The caller has failed without ever getting its lock. */
+  | 'locked out'
+  /** The caller has failed after another one had lost a lock. */
+  | 'disturbed'
+  /** It may just as well be a wrong answer. */
+  | 'guessed'
+  | undefined;
 
 /** @param refused the user's option, which receives what the caller returned or threw */
 export function classifyRefusal(outcome: CallOutcome, refused?: (result: unknown) => unknown): RefusalKind {

@@ -1,8 +1,9 @@
 /** The observable result of a schedule, which the default check compares with that of serial executions. */
+import type { GrantedLocks } from '../runtime/granted-locks.ts';
 import { compareBytes } from '../../../base/bytes.ts';
 import type { RowChange } from '../database/row-changes.ts';
 import { type FinalData, type KeySnapshot, readFinalData } from '../redis/final-data.ts';
-import type { Actor, Step, Write } from '../runtime/actor.ts';
+import { type Actor, isLastingWrite, type Step, type Write } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
 import type { Move } from '../schedule/move.ts';
 import type { Sandbox } from '../schedule/sandbox.ts';
@@ -34,6 +35,8 @@ export interface Outcome {
   readonly hasCrash: boolean;
   /** The callers that failed after losing a lock. Each may have done all of its work, or none. */
   readonly uncertainCallers: readonly number[];
+  /** One of those whose writes weren't rolled back, under another library's lock. Only its release may have failed. */
+  readonly staleWriter: number | undefined;
   /** The key that the `expiry` fault has removed. */
   readonly expiredKey: string | undefined;
   /** Whether a call began while an earlier one still had a timer pending. */
@@ -54,7 +57,7 @@ export interface Outcome {
 
 export async function captureOutcome(
   execution: Execution,
-  { host, databases, runtime }: Sandbox,
+  { host, databases, runtime, ignored }: Sandbox,
   refused: ((result: unknown) => unknown) | undefined,
 ): Promise<Outcome> {
   const { actors, events } = execution;
@@ -65,11 +68,11 @@ export async function captureOutcome(
     .flatMap((actor) => actor.writes)
     .filter(({ kind }) => kind !== 'query' || !databases.rowsReflectAllWrites);
   const refusalKinds = actors.map((actor) =>
-    actor.callOutcome && formatActorResult(actor) ? classifyRefusal(actor.callOutcome, refused) : undefined,
+classifyResult(actor, runtime.locks, refused)
   );
-  // A caller that declares that it has done nothing confirms that its reads were only reads.
+  // The reads of a caller that was certainly refused are taken to be only reads.
   const possibleWrites = actors.flatMap(({ possibleWrites: own, index }) =>
-    own.filter(({ kind }) => kind !== 'presumed read' || refusalKinds[index] !== 'declared'),
+    own.filter(({ kind }) => kind !== 'presumed read' || (refusalKinds[index] ?? 'guessed') === 'guessed'),
   );
   const { seeded } = runtime;
   const addsJob = ({ footprint }: Step) =>
@@ -78,15 +81,15 @@ export async function captureOutcome(
     results: actors.map(formatActorResult),
     resultDetails: actors.map(readResultDetails),
     refusalKinds,
-    data: readFinalData(host.server),
+    data: new Map([...readFinalData(host.server)].filter(([name]) => !ignored.ignoresKey(name))),
     rowChanges,
     writes: [...calls, ...possibleWrites, ...host.server.applicationMessages],
     finishedCountAtTimeout: execution.finishedCountAtTimeout,
     hasCrash: actors.some(({ hasCrashed }) => hasCrashed),
     uncertainCallers: actors
-      .filter((actor) => runtime.locks.hasLost(actor))
-      .filter(({ callOutcome: end }) => end && isFailure(end) && !findProgrammingError(end))
+      .filter((actor) => runtime.locks.hasLost(actor) && hasOrdinaryFailure(actor))
       .map(({ index }) => index),
+    staleWriter: findStaleWriter(steps, runtime.locks),
     expiredKey: events.find((event) => event.kind === 'expiry')?.key,
     startedDuringPendingTimer: execution.startedDuringPendingTimer,
     hasOverlappingJobs: execution.hasOverlappingJobs,
@@ -106,6 +109,29 @@ export async function captureOutcome(
       ),
     ],
   };
+}
+
+function hasOrdinaryFailure({ callOutcome }: Actor): boolean {
+  return callOutcome !== undefined && isFailure(callOutcome) && !findProgrammingError(callOutcome);
+}
+
+function findStaleWriter(steps: readonly Step[], { losses }: GrantedLocks): number | undefined {
+  const [loss] = losses;
+  if (loss?.kind !== 'key' || !hasOrdinaryFailure(loss.actor)) return undefined;
+  const lockKeys = losses.flatMap(({ keys }) => keys);
+  const own = steps.filter(({ actor, isUnderLock }) => actor === loss.actor && isUnderLock);
+  return own.some((step) => isLastingWrite(step, loss.actor.writes, lockKeys)) ? loss.actor.index : undefined;
+}
+
+function classifyResult(actor: Actor, locks: GrantedLocks, refused: ((result: unknown) => unknown) | undefined): RefusalKind {
+  if (actor.callOutcome === undefined || !formatActorResult(actor)) return undefined;
+  const kind = classifyRefusal(actor.callOutcome, refused);
+  // No lock explains the failure of a caller that takes none, such as a reader that sees half-written data.
+  if (kind === 'declared' || !locks.canBeLost || !locks.lockingCallers.has(actor.index)) return kind;
+  const hasFailed = hasOrdinaryFailure(actor);
+  if (locks.lockedOutActors.has(actor) && (hasFailed || kind === 'guessed')) return 'locked out';
+  if (hasFailed && !locks.hasAcquired(actor)) return 'locked out';
+  return hasFailed && locks.losses.length > 0 ? 'disturbed' : kind;
 }
 
 /** Hides the ID in a result if a queue has given it to one of the caller's own jobs, also at the end of a URL. */

@@ -16,6 +16,10 @@ import { maskDelayedTimestamps } from './timestamps.ts';
 export type ToleratedDifference =
   /** A caller's `null`, `false` or error may mean that it was refused. */
   | { readonly kind: 'refusal'; readonly caller: number }
+  /** It may be fine that a lost lock makes every call fail. */
+  | { readonly kind: 'no work'; readonly caller: number }
+  /** A caller that has written and then failed may have undone its work, or overwritten an equal change. */
+  | { readonly kind: 'same change' }
   /** Another error message or header may not matter. */
   | { readonly kind: 'detail'; readonly caller: number; readonly name: string; readonly expected: string }
   /** A key with a TTL may be a cache entry, and a write may have been harmless. */
@@ -103,6 +107,13 @@ export class SerialOutcomes {
     )[0];
   }
 
+  /** Lists the matches with the serial executions that have the same results, the closest first. */
+  compareWithEach(actual: Outcome): readonly SerialMatch[] {
+    return this.outcomes
+      .flatMap((serial) => this.#compare(...maskDelayedTimestamps(actual, serial)) ?? [])
+      .sort((a, b) => a.differences.length - b.differences.length);
+  }
+
   /** Lists how the data and writes of an outcome differ from those of each serial execution of all its callers. */
   compareEffectsWithEach(actual: Outcome): readonly (readonly Difference[])[] {
     return this.outcomesWithMostCallers.map((each) => {
@@ -135,6 +146,7 @@ export class SerialOutcomes {
     if (serialOutcome.startedDuringPendingTimer) toleratedDifferences.push({ kind: 'timer' });
     if (serialOutcome.hasOverlappingJobs) toleratedDifferences.push({ kind: 'jobs' });
     if (this.#timesOutLater(actual, serialOutcome)) toleratedDifferences.push({ kind: 'timeout' });
+    if (this.#mayHideLostUpdate(actual, serialOutcome)) toleratedDifferences.push({ kind: 'same change' });
     for (const group of this.#interchangeableCallers) {
       const own = this.#compareResults(actual, serialOutcome, group);
       if (own === undefined) return undefined;
@@ -155,6 +167,12 @@ export class SerialOutcomes {
       else if (excuse === 'guess') toleratedDifferences.push({ kind: 'effect', difference });
     }
     return { serialOutcome, differences, toleratedDifferences };
+  }
+
+  #mayHideLostUpdate({ staleWriter }: Outcome, serial: Outcome): boolean {
+    if (staleWriter === undefined || serial.results[staleWriter] !== undefined) return false;
+    const hasSameEffects = (other: Outcome) => compareEffects(...maskDelayedTimestamps(other, serial)).length === 0;
+    return this.#outcomes.some((each) => each.results[staleWriter] !== undefined && hasSameEffects(each));
   }
 
   /**
@@ -203,6 +221,7 @@ export class SerialOutcomes {
         guesses.push(...closest.details);
       } else if (!this.#isRefusal(actual, caller, group[0]!)) return undefined;
       else if (actual.refusalKinds[caller] === 'guessed') guesses.push({ kind: 'refusal', caller });
+      else if (actual.refusalKinds[caller] === 'disturbed' && countCalls(serial) === 0) guesses.push({ kind: 'no work', caller });
     }
     return unmatched.size <= unknownResults ? guesses : undefined;
   }

@@ -1,7 +1,9 @@
 /** Keeps track of the databases that a test uses. Reads their rows to compare schedules, and restores them on request. */
+
 import { realClearTimeout, realDateNow, realSetTimeout, sleepSync } from '../../../base/event-loop.ts';
 import type { Database, Statement } from '../../intercept/database/query.ts';
 import { Actor } from '../runtime/actor.ts';
+import type { IgnoredData } from '../runtime/ignored-data.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { createMongoStore } from './mongo-store.ts';
 import {
@@ -26,6 +28,7 @@ const MAX_SETUP_CHECK_SCHEDULES = 10;
 export interface DatabaseOptions {
   readonly restoresDatabase: boolean;
   readonly comparesRows: boolean;
+  readonly ignored: IgnoredData;
 }
 
 interface TrackedDatabase {
@@ -54,6 +57,7 @@ export class Databases {
   readonly #runtime: RaceRuntime;
   readonly #shouldRestore: boolean;
   readonly #shouldCompareRows: boolean;
+  readonly #ignored: IgnoredData;
   readonly #inspectorActor = new Actor(-1, 'hook');
   #hasUncomparedRows = false;
   #entries: TrackedDatabase[] = [];
@@ -65,6 +69,7 @@ export class Databases {
     this.#runtime = runtime;
     this.#shouldRestore = options.restoresDatabase;
     this.#shouldCompareRows = options.comparesRows;
+    this.#ignored = options.ignored;
   }
 
   get isEmpty(): boolean {
@@ -174,7 +179,11 @@ export class Databases {
       entry.finalTables = undefined;
       if (before && finalTables && baseline)
         for (const name of findUnresetChanges(
-          { before, after: finalTables, next: baseline },
+          {
+            before,
+            after: finalTables,
+            next: new Map([...baseline].filter(([table]) => !this.#ignored.ignoresTable(table))),
+          },
           this.#runtime.locks.tokens,
         ))
           this.leakedTablesAndColumns.add(name);
@@ -192,14 +201,15 @@ export class Databases {
       if (entry.baselineTables && entry.finalTables)
         all.push(...entry.rowDiffer.findChanges(entry.baselineTables, entry.finalTables));
       for (const table of this.#shouldCompareRows ? entry.rowDiffer.oversizedTables : [])
-        this.#setAside(
-          `the rows of ${table} weren't compared, because there are more than ${MAX_ROWS_PER_TABLE}. Use a smaller database, or check them in \`finally\``,
-        );
+        if (!this.#ignored.ignoresTable(table))
+          this.#setAside(
+            `the rows of ${table} weren't compared, because there are more than ${MAX_ROWS_PER_TABLE}. Use a smaller database, or check them in \`finally\``,
+          );
     }
     // Earlier outcomes list statements instead of rows, so they can't be compared with this one.
     this.#runtime.needsRestart ||= this.#shouldCompareRows && all.length > 0 && !this.hasSeenRowChange;
     this.hasSeenRowChange ||= all.length > 0;
-    return all;
+    return all.filter(({ table }) => !this.#ignored.ignoresTable(table));
   }
 
   async #readTables(entry: TrackedDatabase): Promise<Tables | undefined> {

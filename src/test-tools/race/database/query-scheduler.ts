@@ -1,5 +1,6 @@
 /** Turns the queries that the hooks in database drivers report into steps. */
-import type { Method } from '../../intercept/base/patches.ts';
+import { realDateNow } from '../../../base/event-loop.ts';
+import { type Method, Patches } from '../../intercept/base/patches.ts';
 import type { Query, QueryRouter, Statement } from '../../intercept/database/query.ts';
 import { type Actor, Step } from '../runtime/actor.ts';
 import { formatValue } from '../runtime/format-value.ts';
@@ -144,6 +145,16 @@ export class QueryScheduler implements QueryRouter {
   #bindToCurrentContext(callback: Method): Method {
     const { context } = this.#runtime;
     return (...args) => this.#runtime.run(context, () => callback(...args));
+  }
+
+  runWithRealDate(work: () => unknown): unknown {
+    const patches = new Patches();
+    patches.assign(Date, { now: realDateNow });
+    try {
+      return work();
+    } finally {
+      patches.undo();
+    }
   }
 
   beginBackgroundWork(): () => void {

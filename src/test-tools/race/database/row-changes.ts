@@ -16,7 +16,7 @@ export interface RowChange {
 }
 
 const NEW_ID_PLACEHOLDER = '"<new>"';
-const FENCE_TABLE = 'tidelock_fences';
+export const FENCE_TABLE = 'tidelock_fences';
 const FENCE_COLUMNS = 'entered,entry,name,token';
 
 export class RowDiffer {

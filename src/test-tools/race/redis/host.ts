@@ -136,7 +136,7 @@ export class RedisHost implements ExclusiveRouter {
       lockRole,
       releasedLock:
         lockRole === 'release'
-          ? locks.grants.find(({ lock }) => argv.includes(fromText(lock.value)))
+          ? locks.clientGrants.find(({ lock }) => argv.includes(fromText(lock.value)))
           : undefined,
       queueRole: () => (actor.role === 'background' ? this.server.findQueueRole(argv) : undefined),
       allowsFault: (fault) => fault === 'lost reply' || (this.server.isReplicaBehind && isRead()),

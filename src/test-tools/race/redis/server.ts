@@ -48,6 +48,14 @@ export interface KeyLocation {
   readonly key: ByteString;
 }
 
+/** A key that a request has used, directly or in its script or transaction. */
+export interface KeyAccess {
+  readonly location: KeyLocation;
+  readonly hasExisted: boolean;
+  /** Whether the request could write, and has looked at the key before it created it. */
+  isTested: boolean;
+}
+
 export function resourceName({ db, key }: KeyLocation): string {
   return `${db} ${key}`;
 }
@@ -61,6 +69,9 @@ export class RedisServer {
   publishedMessages: (Write & { readonly channel: string; readonly message: ByteString })[] = [];
   /** The job queues that any schedule has used. */
   readonly queues = new Map<string, Queue>();
+  /** If set, it is called after each scheduled request. */
+  onKeyAccesses: ((accesses: readonly KeyAccess[]) => void) | undefined;
+  readonly #accessByKey = new Map<string, KeyAccess>();
   readonly #runtime: RaceRuntime;
   readonly #inspectorSession: Session;
   /** For the `lag` fault: a replica that always lacks the last write. */
@@ -89,6 +100,7 @@ export class RedisServer {
       if (command.name === 'eval' || command.name === 'evalsha') this.#recordQueue(argv);
       if (this.#runningRequest !== undefined) {
         addKeysToFootprint(this.#runningRequest.footprint, core.executor.ctx.db.index, { command, argv });
+        if (this.onKeyAccesses) this.#recordAccesses(command, argv, this.#runningRequest.request);
         if (/^s?publish$/.test(command.name))
           this.#recordPublishedMessage(argv, this.#runningRequest.request);
       }
@@ -99,6 +111,26 @@ export class RedisServer {
       this.replicate();
       this.#unreplicatedWrite = group;
     });
+  }
+
+  #recordAccesses(command: Command, argv: Argv, request: Request): void {
+    if (command.group === 'scripting') return;
+    const tests = createsOnlyIfMissing(command, argv) || (request.command?.group === 'scripting' && (command.mask & FLAGS.readonly) !== 0);
+    for (const key of this.listKeys(argv)) {
+      const location = { db: this.engine.core.executor.ctx.db.index, key };
+      const exists = this.hasKey(location);
+      const access = this.#accessByKey.get(resourceName(location)) ?? { location, hasExisted: exists, isTested: false };
+      this.#accessByKey.set(resourceName(location), access);
+      access.isTested ||= tests && exists === access.hasExisted;
+    }
+  }
+
+  hasKey({ db, key }: KeyLocation): boolean {
+    return this.engine.core.keyspace.databases[db]?.peekWithoutDeleting(key) !== undefined;
+  }
+
+  isQueueKey(resource: string): boolean {
+    return [...this.queues.keys()].some((prefix) => resource.startsWith(prefix));
   }
 
   #recordQueue(argv: Argv): void {
@@ -132,9 +164,8 @@ export class RedisServer {
 
   /** Whether a step has run outside every job queue while one of them had several active jobs. */
   overlapsAnotherJob({ reads, writes }: Footprint): boolean {
-    const isOfQueue = (name: string) => [...this.queues.keys()].some((prefix) => name.startsWith(prefix));
     return (
-      reads.size + writes.size > 0 && ![...reads, ...writes].some(isOfQueue) && this.hasSeveralActiveJobs
+      reads.size + writes.size > 0 && ![...reads, ...writes].some((name) => this.isQueueKey(name)) && this.hasSeveralActiveJobs
     );
   }
 
@@ -208,6 +239,10 @@ export class RedisServer {
     this.#runningRequest = { request, footprint: own };
     const reply = executor.execute(session, request.command, request.argv);
     this.#runningRequest = undefined;
+    this.onKeyAccesses?.([...this.#accessByKey.values()]);
+    this.#accessByKey.clear();
+    const { locks } = this.#runtime;
+    if (locks.tokens.size > 0 && runsLockScript(request.argv)) for (const name of own.potentialWrites) locks.ownResources.add(name);
     const hasWritten = this.writeCount !== writeCount || reply === undefined;
     if (this.#replica !== undefined) footprint[hasWritten ? 'writes' : 'reads'].add(REPLICATION_RESOURCE);
     for (const name of own.reads) footprint.reads.add(name);
@@ -302,6 +337,11 @@ function createEngineWorld(runtime: RaceRuntime): World {
     setTimer: () => ({ cancel: () => {} }),
     defer: realSetImmediate,
   };
+}
+
+function createsOnlyIfMissing({ name }: Command, argv: Argv): boolean {
+  if (name === 'set') return argv.slice(3).some((option) => option.toLowerCase() === 'nx');
+  return name === 'setnx' || name === 'msetnx' || name === 'hsetnx';
 }
 
 /** Scripts can use any key, and so can the patterns of `SORT … BY` and `SORT … GET`. */

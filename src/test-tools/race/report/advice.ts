@@ -178,3 +178,8 @@ function writeKeyCheck(name: string, values: readonly (KeySnapshot | undefined)[
 export function quote(text: string): string {
   return `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
 }
+
+/** Removes the database number from a key's name, and replaces masked IDs with a wildcard. */
+export function toKeyPattern(name: string): string {
+  return name.replace(/^\d+ /, '').replace(/<.*/, '*');
+}

@@ -1,11 +1,15 @@
 /** Explains the gaps in a search that found no race, and throws if the search checked nothing at all. */
+
 import { callerLetter } from '../runtime/actor.ts';
 import type { Budget } from '../search/budget.ts';
 import { type SearchCoverage, SHARED_MEMORY_PREEMPTION_BOUND } from '../search/explorer.ts';
 import type { Runner } from '../search/runner.ts';
+import { asksForFullSearch, isFinished, type SweepCoverage } from '../search/sweep.ts';
 import { describeCollision, describeDoubt } from './tolerated-difference.ts';
 
 const MAX_NAMES_SHOWN = 5;
+/** Nearly every bug after a takeover shows within this many preemptions, the first of which is the loss. */
+const TAKEOVER_PREEMPTIONS = 2;
 const REUSED_SETUP_WARNING =
   '`setup` does something different each time, so the Redis data of one call was used for all schedules. Make `setup` repeatable, so that it can reset your variables too';
 const NO_WRITES_WARNING =
@@ -14,7 +18,7 @@ const OWN_ENGINE_ERROR =
   "Nothing was checked: your Redlock uses an `Engine`, which the explorer can't reset or take a lock from. In this test, pass it `new Redis(engine.ioredis())` or another Redis client instead";
 const LOST_LOCK_WARNINGS = {
   'no loss':
-    "no caller lost a lock, because none ran a step or slept while it held a tidelock lock. For another library's lock, or that of tidelock-redlock 0.11 or older, use the `expiry` fault",
+    "no caller lost a lock, because none ran a step or slept while it held one. A lock is one of tidelock's, or a key that two callers create with `NX` or a script, and delete before they return. If yours is left to expire, use the `expiry` fault",
   'no successor':
     'nobody took over a lock while the caller that had lost it was still working. Add a caller that has to wait for the same lock',
   'taken over': undefined,
@@ -25,6 +29,8 @@ export interface SearchCaveats {
   readonly incompleteReasons: readonly string[];
   /** Signs that a complete search may not have tested what the user meant it to. */
   readonly warnings: readonly string[];
+  /** Set if the search hasn't covered all orders, but has finished a sweep that needs no warning. */
+  readonly sweepSummary?: string | undefined;
 }
 
 /**
@@ -68,14 +74,20 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
     coverage.collision && describeCollision(coverage.collision),
     ...listBlindSpots(runner),
     runner.callerFailures.coverageWarning,
-    losesLocks && LOST_LOCK_WARNINGS[runtime.locks.coverage],
     !databases.isEmpty && !databases.hasSeenRowChange && !runner.hasWritten && NO_WRITES_WARNING,
   ].filter((each) => typeof each === 'string');
   const unshared = describeUnsharedData(runner);
   const reason = explainNothingChecked(runner, coverage) ?? (runner.usesDefaultCheck ? unshared : undefined);
+  const lockGap =
+    losesLocks && !stoppedBeforeTakeover(runner, coverage)
+      ? [LOST_LOCK_WARNINGS[runtime.locks.coverage] ?? []].flat()
+      : [];
   if (reason !== undefined)
     throw new Error(
-      [`Nothing was checked: ${reason}.`, ...blindSpots.map((each) => `Note that ${each}.`)].join('\n'),
+      [
+        `Nothing was checked: ${reason}.`,
+        ...[...lockGap, ...blindSpots].map((each) => `Note that ${each}.`),
+      ].join('\n'),
     );
   const budgetGap =
     coverage.preemptionBound === Number.POSITIVE_INFINITY
@@ -84,17 +96,70 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
   const warnings = [unshared, runner.restoreSetupData && REUSED_SETUP_WARNING].filter(
     (each) => each !== undefined,
   );
-  return { incompleteReasons: budgetGap === undefined ? blindSpots : [budgetGap, ...blindSpots], warnings };
+  if (budgetGap === undefined) return { incompleteReasons: [...lockGap, ...blindSpots], warnings };
+  if (coverage.sweep && isSweepEnough(runner, coverage))
+    return {
+      incompleteReasons: blindSpots,
+      warnings,
+      sweepSummary: `survived ${describeSweep(coverage.sweep)}`,
+    };
+  return { incompleteReasons: [...lockGap, budgetGap, ...blindSpots], warnings };
 }
 
-function explainNothingChecked({ contention, budget }: Runner, coverage: SearchCoverage): string | undefined {
+function isSweepEnough(runner: Runner, { sweep, preemptionBound }: SearchCoverage): boolean {
+  if (
+    !isFinished(sweep) ||
+    asksForFullSearch(runner) ||
+    runner.sandbox.runtime.locks.coverage !== 'taken over'
+  )
+    return false;
+  // Different callers also need the search that follows, so a timeout must not cut that short unnoticed.
+  return sweep?.areCallersAlike || preemptionBound >= TAKEOVER_PREEMPTIONS || !runner.budget.hasTimedOut;
+}
+
+function describeSweep({ lockNames, stepCount }: SweepCoverage): string {
+  return `the loss of ${formatTruncatedList(lockNames)} at ${stepCount === 1 ? 'its only step' : `each of ${stepCount} steps`}`;
+}
+
+/** Names the keys that were taken for locks, because a cache entry can look like one. */
+export function describeKeyLocks({ sandbox: { keyLocks } }: Runner): string {
+  return keyLocks.hasFoundLock ? `, including the loss of ${formatTruncatedList(keyLocks.latestNames)}` : '';
+}
+
+export function describeIgnoredData({ sandbox: { ignored } }: Runner): string {
+  const describe = (noun: string, names: ReadonlySet<string>) =>
+    names.size === 0 ? [] : [`the ${noun}${names.size === 1 ? '' : 's'} ${formatTruncatedList([...names])}`];
+  const parts = [...describe('key', ignored.keys), ...describe('table', ignored.tables)];
+  return parts.length === 0 ? '' : `; ignored ${parts.join(' and ')}`;
+}
+
+/** Whether only the budget may have kept a caller from taking over a lost lock. */
+function stoppedBeforeTakeover(
+  { scenario, sandbox }: Runner,
+  { sweep, preemptionBound }: SearchCoverage,
+): boolean {
+  const { coverage, lockingCallers } = sandbox.runtime.locks;
+  const isPossible =
+    scenario.faults.includes('lost lock') && scenario.callers.length > 1 && lockingCallers.size > 0;
+  return isPossible && coverage !== 'taken over' && !isFinished(sweep) && preemptionBound < 1;
+}
+
+function explainNothingChecked(runner: Runner, coverage: SearchCoverage): string | undefined {
+  const { contention, budget, scenario } = runner;
   if (contention.isEmpty)
     return (
       'no caller sent a Redis command, ran a query or called a method in `steps`. ' +
       'If your application skips Redis while its client is disconnected, load `tidelock/register` before it'
     );
-  if (coverage.hasInterleaved || coverage.preemptionBound === Number.POSITIVE_INFINITY) return undefined;
-  return `the budget ran out after ${budget.scheduleCount} serial schedules, before any interleaving. Raise ${describeExhaustedLimit(budget)}, or use fewer callers`;
+  if (stoppedBeforeTakeover(runner, coverage))
+    return `the budget ran out after ${budget.scheduleCount} schedules, before any caller took over a lost lock. Raise ${describeExhaustedLimit(budget)}`;
+  if (
+    coverage.hasInterleaved ||
+    coverage.sweep?.passedCount ||
+    coverage.preemptionBound === Number.POSITIVE_INFINITY
+  )
+    return undefined;
+  return `the budget ran out after ${budget.scheduleCount} serial schedules, before any interleaving. Raise ${describeExhaustedLimit(budget)}${scenario.callers.length > 2 ? ', or use fewer callers' : ''}`;
 }
 
 function describeUnsharedData({ contention, scenario }: Runner): string | undefined {
@@ -128,22 +193,41 @@ function describeExhaustedLimit({ hasTimedOut }: Budget): string {
 }
 
 function describeBudgetCaveat(
-  { contention, budget }: Runner,
-  { preemptionBound, pairPreemptionBound = -1, randomScheduleCount }: SearchCoverage,
+  runner: Runner,
+  { preemptionBound, pairPreemptionBound = -1, randomScheduleCount, sweep }: SearchCoverage,
 ): string {
+  const { budget, scenario } = runner;
+  if (sweep !== undefined && !isFinished(sweep))
+    return `the budget ran out after ${sweep.passedCount} of the ${sweep.plannedCount} schedules that take the lock away at each step, so even a simple bug may remain. Raise ${describeExhaustedLimit(budget)}`;
   const upTo = (count: number) =>
     count === Number.POSITIVE_INFINITY
       ? 'all interleavings'
       : `all interleavings with up to ${count} preemption${count === 1 ? '' : 's'}`;
   const covered = [
+    sweep !== undefined && sweep.stepCount > 0 && describeSweep(sweep),
     preemptionBound > 0 && upTo(preemptionBound),
     pairPreemptionBound > Math.max(0, preemptionBound) &&
       `${upTo(pairPreemptionBound)} for each pair of callers`,
     randomScheduleCount > 0 && `${randomScheduleCount} random schedules`,
   ].filter((each) => each !== false);
+  const shared = listSharedData(runner);
+  const remedies = [
+    `Raise ${describeExhaustedLimit(budget)}`,
+    ...(scenario.callers.length > 2 ? ['use fewer callers'] : []),
+    `or reduce ${scenario.callers.length > 2 ? 'their' : "the callers'"} steps${shared.length > 0 ? ` on shared data (${formatTruncatedList(shared)})` : ''}`,
+  ];
   return (
     `the budget ran out after ${budget.scheduleCount} schedules${covered.length > 0 ? `, which cover ${covered.join(', and ')}` : ''}. ` +
-    `Raise ${describeExhaustedLimit(budget)}, use fewer callers, or reduce their steps on shared data (${formatTruncatedList(contention.contendedResources)})`
+    remedies.join(', ')
+  );
+}
+
+/** Leaves out the keys of tidelock's locks and fences, whose steps the user can't reduce. */
+function listSharedData({ contention, sandbox }: Runner): readonly string[] {
+  const { ownResources, fenceKeys } = sandbox.runtime.locks;
+  return contention.contendedResources.filter(
+    (name) =>
+      !ownResources.has(name) && !ownResources.has(`0 ${name}`) && !fenceKeys.has(name.replace(/^\d+ /, '')),
   );
 }
 

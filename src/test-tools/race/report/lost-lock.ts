@@ -1,12 +1,22 @@
-/** Summarises a failing schedule in which a lock was lost: who lost it where, who took it, and who then wrote what. */
+/** Explains a failing schedule with a lock: who lost it where, who then wrote what, and which data may be safe to ignore. */
+
+import { bytes, toText } from '../../../base/bytes.ts';
 import type { Difference } from '../check/difference.ts';
-import { callerLetter, type Step } from '../runtime/actor.ts';
+import { FENCE_TABLE } from '../database/row-changes.ts';
+import { callerLetter, isLastingWrite, type Step } from '../runtime/actor.ts';
 import { findCallSite, type SourceMapper } from '../runtime/call-site.ts';
+import { createKeyMatcher, unquoteTable } from '../runtime/ignored-data.ts';
 import type { Run } from '../search/runner.ts';
+import { quote, toKeyPattern } from './advice.ts';
 import { excerpt } from './excerpt.ts';
+import { formatList, subjectOf } from './mismatch.ts';
 import { describeRequest } from './row.ts';
 
-export function describeLostLock({ events, problem }: Run, mapper: SourceMapper): string | undefined {
+/** Matches the parts of a key that differ between callers or runs: words with a digit, such as IDs and time windows. */
+const KEY_VARIABLE_PATTERN = /(?<=\W)\w*\d.*/s;
+
+export function describeLostLock(run: Run, mapper: SourceMapper): string | undefined {
+  const { events, problem } = run;
   const loss = events.find((event) => event.kind === 'lost lock');
   if (loss === undefined) return undefined;
   const loser = callerLetter(loss.caller);
@@ -16,41 +26,76 @@ export function describeLostLock({ events, problem }: Run, mapper: SourceMapper)
     const { userLocation } = findCallSite(step.operations[0]?.stack, mapper);
     return `step ${events.indexOf(step) + 1}${userLocation === undefined ? '' : ` (${userLocation})`}`;
   };
-  const quote = (step: Step) => `${locate(step)}: ${excerpt(describeRequest(step), [])}`;
+  const show = (step: Step) => `${locate(step)}: ${excerpt(describeRequest(step), [])}`;
   const takeover = later.find(({ takesOverLock }) => takesOverLock);
+  const writes = listLastingWrites(run);
+  const retryAt = own.findIndex(({ grantedKeys }) => grantedKeys.some((key) => loss.keys.includes(key)));
+  const [stale, retried] = retryAt < 0 ? [own, []] : [own.slice(0, retryAt), own.slice(retryAt)];
+  const unlocked = stale.filter((step) => writes.includes(step));
+  const earlier = writes.filter((step) => step.actor.index === loss.caller && !later.includes(step));
   const differences =
     problem?.kind === 'not serializable' ? problem.serialOutcomes.match(problem.outcome)?.differences : [];
-  const all = later.filter(isWrite);
-  const harmful = all.filter((step) => differences?.some((each) => contributesTo(step, each)));
-  const writes = harmful.length > 0 ? harmful : all;
-  const retryAt = own.findIndex(({ operations }) => operations[0]?.name === 'acquire');
-  const unlocked = (retryAt < 0 ? own : own.slice(0, retryAt)).findLast((step) => writes.includes(step));
-  const repeated = retryAt < 0 ? undefined : own.slice(retryAt).findLast((step) => writes.includes(step));
-  const last = repeated ?? (unlocked && writes.at(-1));
-  const steps = events.filter((event) => event.kind === 'step');
-  const earlier = steps.findLast(
-    (step) => step.actor.index === loss.caller && isWrite(step) && !later.includes(step),
-  );
+  const harmful = writes.filter((step) => differences?.some((each) => contributesTo(step, each)));
+  const last = (harmful.length > 0 ? harmful : writes).findLast((step) => later.includes(step));
   return [
     `Caller ${loser} lost its lock on ${loss.resources.join(', ')}${own[0] ? ` before ${locate(own[0])}` : ''}` +
       `${takeover ? `, and caller ${callerLetter(takeover.actor.index)} acquired it` : ''}.`,
-    unlocked && `Without the lock, caller ${loser} wrote at ${quote(unlocked)}`,
-    !unlocked && earlier && `Caller ${loser} had already written at ${quote(earlier)}`,
+    ...earlier.map((step) => `Caller ${loser} had already written at ${show(step)}`),
+    ...unlocked.map((step) => `Without the lock, caller ${loser} wrote at ${show(step)}`),
     last &&
-      last !== unlocked &&
-      `Then caller ${callerLetter(last.actor.index)} ${repeated ? 'locked again, and ' : ''}wrote at ${quote(last)}`,
+      !unlocked.includes(last) &&
+      `Caller ${callerLetter(last.actor.index)} ${retried.includes(last) ? 'locked again, and ' : ''}wrote at ${show(last)}`,
   ]
     .filter(Boolean)
     .join('\n');
 }
 
-function isWrite({ hasWritten, operations }: Step): boolean {
-  return hasWritten && operations[0]?.lockRole === undefined;
+/** Lists the application's writes that weren't rolled back. */
+function listLastingWrites({ events, writes }: Run): readonly Step[] {
+  const isOfFence = (step: Step) =>
+    describeRequest(step).startsWith('enter ') || describeRequest(step).includes(FENCE_TABLE);
+  const steps = events.filter((event) => event.kind === 'step');
+  const lockKeys = steps.flatMap(({ grantedKeys }) => grantedKeys);
+  return steps.filter((step) => isLastingWrite(step, writes, lockKeys) && !isOfFence(step));
+}
+
+/** Writes the `ignore` option, unless the data that differs looks like the data that the lock is meant to protect. */
+export function adviseOnIgnoring(run: Run): string | undefined {
+  const hasLock = run.events.some((event) => event.kind === 'step' && event.isUnderLock);
+  if (run.problem?.kind !== 'not serializable' || !hasLock) return undefined;
+  const { outcome, serialOutcomes } = run.problem;
+  const locked = listLastingWrites(run).filter(({ isUnderLock }) => isUnderLock);
+  const isUnprotected = (each: Difference) =>
+    each.kind !== 'write' && !locked.some((step) => contributesTo(step, each));
+  const others = serialOutcomes.compareEffectsWithEach(outcome);
+  const isReordered = (one: Difference) =>
+    one.kind === 'key' &&
+    others.some((differences) => differences.every((each) => subjectOf(each) !== subjectOf(one)));
+  for (const { serialOutcome, differences } of serialOutcomes.compareWithEach(outcome)) {
+    const omitsCall = outcome.results.some(
+      (result, at) => result !== undefined && serialOutcome.results[at] === undefined,
+    );
+    if (differences.length === 0 || !differences.every(omitsCall ? isUnprotected : isReordered)) continue;
+    const patterns = [...new Set(differences.map(toPattern))];
+    const advice = omitsCall
+      ? `The call that failed has only changed ${formatList(patterns)}, outside its lock. That is a bug if it matters, as with a paid quota.\nIf it's harmless, as with a rate limiter or a log`
+      : `The calls seem to have run in one order in ${formatList(patterns)}, and in another order elsewhere. That is a bug if the two must agree.\nIf it's harmless, as with the numbers of queued jobs`;
+    return `${advice}, add this option:\n\n  ignore: [${patterns.map(quote).join(', ')}],`;
+  }
+  return undefined;
+}
+
+function toPattern(difference: Difference): string {
+  if (difference.kind !== 'key')
+    return difference.kind === 'rows' ? unquoteTable(difference.table) : difference.call;
+  return toKeyPattern(toText(bytes(difference.name))).replace(KEY_VARIABLE_PATTERN, '*');
 }
 
 function contributesTo(step: Step, difference: Difference): boolean {
-  if (difference.kind === 'key')
-    return [difference.name, `0 ${difference.name}`].some((name) => step.footprint.writes.has(name));
+  if (difference.kind === 'key') {
+    const matches = createKeyMatcher([toKeyPattern(toText(bytes(difference.name)))]);
+    return [...step.footprint.writes].some((name) => matches(name.replace(/^\d+ /, '')));
+  }
   const subject = difference.kind === 'rows' ? difference.table.match(/\w+/g)?.at(-1) : difference.call;
   return describeRequest(step).includes(subject ?? '');
 }

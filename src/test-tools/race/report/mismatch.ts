@@ -40,7 +40,7 @@ export function describeMismatch(actual: Outcome, serial: SerialOutcomes): strin
   return `caller ${callerLetter(refused)} ${verb} as if it had done nothing, but ${found}. Without that call, ${expected}`;
 }
 
-function subjectOf(difference: Difference): string {
+export function subjectOf(difference: Difference): string {
   if (difference.kind === 'key') return `key ${difference.name}`;
   return difference.kind === 'rows' ? `rows ${difference.table}` : `write ${difference.call}`;
 }

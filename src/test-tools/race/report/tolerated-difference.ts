@@ -1,16 +1,18 @@
 /** Explains an outcome that only passed because of a guess, and how to settle the question. */
-import { isError } from '../../../base/error.ts';
-import { ERROR_MESSAGE_KEY } from '../check/call-result.ts';
+import { ERROR_MESSAGE_KEY, readCallResult } from '../check/call-result.ts';
 import type { Difference } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
 import { callerLetter, nameOfWrite, type Write } from '../runtime/actor.ts';
 import type { Doubt } from '../search/doubts.ts';
 import type { Run } from '../search/runner.ts';
 import { type Collision, countItems, haveSimilarResults } from '../search/same-millisecond.ts';
-import { quote } from './advice.ts';
+import { quote, toKeyPattern } from './advice.ts';
 import { contrastResults, describeDifference, describeResults } from './mismatch.ts';
 
 const USE_FINALLY_ADVICE = 'check the outcome yourself in `finally`';
+/** ORMs keep the driver's error in `cause` or `parent`. */
+const ERROR_FIELDS = [['code'], ['cause', 'code'], ['parent', 'code'], ['message']];
+const RESPONSE_FIELDS = [['status'], ['statusCode']];
 
 export function describeDoubt(doubt: Doubt<Run>): string {
   const [difference, condition] = explainDoubt(doubt);
@@ -47,6 +49,11 @@ function explainDoubt({
       'a caller times out after another one has finished, but if the calls run one at a time, that only happens when it runs first',
       `it may miss the message or the write that it waits for. In that case, ${USE_FINALLY_ADVICE}`,
     ];
+  if (guess.kind === 'same change')
+    return [
+      'a caller wrote although it lost its lock, and then failed. The calls make the same change, so it may have overwritten the other one',
+      'it has undone its writes. To find out, let the callers write different values, such as other amounts',
+    ];
   if (guess.kind === 'jobs')
     return [
       'the workers always run several jobs at once, so their outcome may differ from that of one job at a time',
@@ -65,15 +72,25 @@ function explainDoubt({
       `${name} got the header ${guess.name}: ${outcome.resultDetails[guess.caller]?.[guess.name] ?? 'missing'}, but if the calls run one at a time, it is ${guess.expected}`,
       "the header doesn't matter. In that case, return only the status and body from your callers",
     ];
-  const ending = run.callOutcomes[guess.caller];
-  const thrown = ending?.kind === 'threw' ? ending.error : undefined;
-  const test = isError(thrown)
-    ? `result?.message === ${quote(thrown.message)}`
-    : `result === ${thrown === undefined ? outcome.results[guess.caller] : '…'}`;
-  return [
-    describeResults(outcome, serialOutcomes),
-    `${name} has noticed the conflict and done nothing. In that case, add \`refused: (result) => ${test}\``,
-  ];
+  const option = `\`refused: (result) => ${writeFailureTest(run, guess.caller)}\``;
+  if (guess.kind === 'no work')
+    return [
+      `nobody did the work after a lost lock, because ${name} failed too, although it had the lock`,
+      `a retry would succeed. In that case, add ${option}`,
+    ];
+  return [describeResults(outcome, serialOutcomes), `${name} has noticed the conflict and done nothing. In that case, add ${option}`];
+}
+
+/** Prefers an error's code to its message, which may contain IDs or a whole query. */
+function writeFailureTest({ callOutcomes, outcome }: Run, caller: number): string {
+  const ending = callOutcomes[caller];
+  const value = ending?.kind === 'threw' ? ending.error : readCallResult(ending)?.value;
+  for (const path of ending?.kind === 'threw' ? ERROR_FIELDS : RESPONSE_FIELDS) {
+    const field = path.reduce<unknown>((owner, name) => Object(owner)[name], value);
+    if (typeof field === 'string' || typeof field === 'number')
+      return `result?.${path.join('?.')} === ${typeof field === 'string' ? quote(field) : field}`;
+  }
+  return `result === ${ending?.kind === 'threw' ? '…' : outcome?.results[caller]}`;
 }
 
 function explainToleratedEffect(difference: Difference, { writes }: Outcome): string {
@@ -90,7 +107,3 @@ function explainToleratedEffect(difference: Difference, { writes }: Outcome): st
     : `that does no harm. In that case, ${USE_FINALLY_ADVICE}`;
 }
 
-/** Removes the database number from a key's name, and replaces masked IDs with a wildcard. */
-function toKeyPattern(name: string): string {
-  return name.replace(/^\d+ /, '').replace(/<.*/, '*');
-}

@@ -79,6 +79,8 @@ export interface Write {
   readonly text: string;
   /** Set if the write may have had no effect that matters. */
   readonly mayBeHarmless: boolean;
+  /** The object in `steps` that was called. If it is set, the write survives another object's rollback. */
+  readonly owner?: object | undefined;
 }
 
 export function isPossibleWrite({ kind }: Write): boolean {
@@ -129,8 +131,14 @@ export class Step {
   /** Whether the step has run a query on a driver that tidelock hooks. */
   usesDatabase = false;
   hasWritten = false;
+  /** The write that a query or a call has made, even if it was rolled back later. */
+  write: Write | undefined;
+  /** Whether the step is in a critical section, whose lock may have been lost. */
+  isUnderLock = false;
   /** Whether the step is a check of tidelock's own, which no schedule lists. */
   isHidden = false;
+  /** The keys of the locks that the step has acquired, named as in a footprint. */
+  grantedKeys: readonly string[] = [];
   /** Whether the step has acquired a lock that another caller had lost. */
   takesOverLock = false;
   operations: readonly Operation[] = [];
@@ -148,6 +156,13 @@ export class Step {
     this.actor = actor;
     this.fault = fault;
   }
+}
+
+/** Whether a step has changed something other than a lock, and wasn't rolled back. */
+export function isLastingWrite(step: Step, remaining: readonly Write[], lockKeys: readonly string[]): boolean {
+  const { hasWritten, operations, write, footprint } = step;
+  if (!hasWritten || operations[0]?.lockRole !== undefined || (write && !remaining.includes(write))) return false;
+  return [...footprint.writes].some((name) => !lockKeys.includes(name));
 }
 
 const RESEED_OFFSET = 101;
@@ -236,6 +251,16 @@ export class Actor {
     return ownMs;
   }
 
+  /**
+   * Discards the writes of a transaction. A call to another service, such as a payment, isn't undone.
+   * @param owner the object in `steps` that has run the transaction, unless a hooked driver has. A mock may undo other mocks
+   */
+  rollBackWrites(countBefore: number, owner: object | undefined): void {
+    for (const write of this.writes.splice(countBefore))
+      if (write.owner !== undefined && write.owner !== owner)
+        this.writes.push(owner === undefined ? write : { ...write, mayBeHarmless: true });
+  }
+
   addPending(operation: Operation): void {
     this.pendingOperations.push(operation);
     this.activityCount++;
@@ -258,6 +283,10 @@ export class Actor {
     const others = this.pendingOperations.filter((each) => each.isUnordered && !oldest.includes(each));
     return [...oldest, ...others].filter((each) => each.isReady?.() ?? true);
   }
+
+  get isRunningCheck(): boolean {
+ return [...this.openCalls].some(({ isHidden }) => isHidden);
+}
 
   /** Whether the actor is waiting for no operation and no message. It may be sleeping. */
   get isIdle(): boolean {

@@ -1,8 +1,22 @@
-/** Keeps track of the locks that tidelock's clients grant to the callers, and of those that a fault has taken away. */
+/** Keeps track of the locks that the callers acquire, and of those that a fault has taken away. */
 import type { ObservedLock, ObservedRequest } from '../../../base/debug/observer.ts';
 import type { Actor, Step } from './actor.ts';
 
-export interface Grant {
+export type Grant = ClientGrant | KeyGrant;
+
+/** A lock of another library, or a hand-written one (see schedule/key-locks.ts). */
+interface KeyGrant extends Pick<ClientGrant, 'actor' | 'keys'> {
+  readonly kind: 'key';
+  readonly lock: Pick<ObservedLock, 'resources' | 'isReleased'> & {
+    readonly isStored: boolean;
+    remove(): void;
+  };
+  readonly request?: undefined;
+}
+
+/** A lock from one of tidelock's clients. */
+export interface ClientGrant {
+  readonly kind: 'client';
   readonly actor: Actor;
   readonly lock: ObservedLock;
   /** Undefined if the acquisition wasn't a single step, as with `adopt`. */
@@ -24,13 +38,21 @@ export function excludes(grants: readonly Grant[], { keys, options }: ObservedRe
 export class GrantedLocks {
   /** Whether an acquisition is a single step (see schedule/lock-steps.ts). */
   areAtomic = false;
+  /** Whether the test or its replay code has the fault `lost lock`. */
+  canBeLost = false;
+  /** The callers that have held a lock in any schedule. */
+  readonly lockingCallers = new Set<number>();
+  /** The actors that have asked for a lock, and got none since. */
+  readonly lockedOutActors = new WeakSet<Actor>();
+  /** The keys and channels that the scripts of tidelock's locks have used, named as in a footprint. */
+  readonly ownResources = new Set<string>();
   /** Set while the requests of a lock client bypass the scheduler. They add their keys to the footprint of `step`. */
   protocol: { readonly step: Step; hasReturned: boolean } | undefined;
   /** Whether a caller's lock client has an `Engine` among its servers. */
   usesOwnEngine = false;
   /** The furthest that any schedule has got. */
   coverage: 'no loss' | 'no successor' | 'taken over' = 'no loss';
-  /** Whether a step after a takeover has depended on who holds a lock, as `tryAcquire` does (see schedule/lock-faults.ts). */
+  /** Whether a step after a takeover has depended on who holds a lock, as `tryAcquire` does (see schedule/lock-reduction.ts). */
   hasObservers = false;
   /** The fencing tokens of all schedules, because `setup` needn't reset a fence. */
   readonly tokens = new Set<string>();
@@ -43,19 +65,47 @@ export class GrantedLocks {
   /** The first grant that only a loss has made possible. */
   takeover: Grant | undefined;
 
-  /** The locks whose holders believe that they have them. */
+  /** The names of the locks that this schedule's callers have acquired. */
+  get names(): readonly string[] {
+    return [
+      ...new Set(this.grants.flatMap(({ actor, lock }) => (actor.role === 'hook' ? [] : lock.resources))),
+    ];
+  }
+
+  get clientGrants(): readonly ClientGrant[] {
+    return this.grants.filter((grant) => grant.kind === 'client');
+  }
+
+  /** The locks that are held, or that one of tidelock's clients believes to be. */
   get held(): readonly Grant[] {
-    return this.grants.filter(({ lock }) => lock.lossRecord === undefined);
+    return this.grants.filter(({ kind, lock }) =>
+      kind === 'key' ? lock.isStored : lock.lossRecord === undefined,
+    );
+  }
+
+  listHeldBy(actor: Actor): readonly Grant[] {
+    return this.held.filter((each) => each.actor === actor);
+  }
+
+  /** Whether the actor has acquired a lock and not released it. It may have lost it. */
+  isInCriticalSection(actor: Actor): boolean {
+    return this.grants.some((each) => each.actor === actor && !each.lock.isReleased);
   }
 
   beginSchedule(): void {
     // A client that has released a contended lock lets others go first for a few milliseconds. The clock now goes back, so a
     // long-lived client would still do that in this schedule.
-    for (const { lock } of this.grants) if (lock.isReleased) lock.reportReleasePublished(0);
+    for (const { lock } of this.clientGrants) if (lock.isReleased) lock.reportReleasePublished(0);
     this.grants = [];
     this.losses = [];
     this.takeover = undefined;
     this.protocol = undefined;
+  }
+
+  /** Call this when other keys turn out to be the locks. */
+  forgetCoverage(): void {
+    this.coverage = 'no loss';
+    this.lockingCallers.clear();
   }
 
   recordGrant(grant: Grant): void {
@@ -64,12 +114,18 @@ export class GrantedLocks {
       this.coverage = 'taken over';
     }
     this.grants.push(grant);
-    this.tokens.add(String(grant.lock.token));
+    this.lockedOutActors.delete(grant.actor);
+    if (grant.actor.role !== 'hook') this.lockingCallers.add(grant.actor.index);
+    if (grant.kind === 'client') this.tokens.add(String(grant.lock.token));
   }
 
   recordLoss(grant: Grant): void {
     this.losses.push(grant);
     if (this.coverage === 'no loss') this.coverage = 'no successor';
+  }
+
+  hasAcquired(actor: Actor): boolean {
+    return this.grants.some((each) => each.actor === actor);
   }
 
   hasLost(actor: Actor): boolean {

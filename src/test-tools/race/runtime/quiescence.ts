@@ -83,6 +83,7 @@ export class Quiescence {
    */
   async settle(actors: readonly Actor[], mayUnblock = true): Promise<void> {
     let isAlone = false;
+    let includesCheck = false;
     let answer: LockWaitStatus | undefined;
     for (let waitedMs = 0; ; ) {
       await this.#drainEventLoop();
@@ -92,7 +93,9 @@ export class Quiescence {
       }
       const silent = actors.filter((actor) => this.isWaitingExternally(actor));
       // A wait that is still going on may turn out to be a sleep, and then says nothing about slow operations.
-      if (isAlone && silent.length === 0) this.#slowestWaitMs = Math.max(this.#slowestWaitMs, waitedMs);
+      // Neither does a fence's check, which consists of several queries.
+      includesCheck ||= silent.some(({ isRunningCheck }) => isRunningCheck);
+      if (isAlone && silent.length === 0 && !includesCheck) this.#slowestWaitMs = Math.max(this.#slowestWaitMs, waitedMs);
       isAlone = silent.length > 0 && !this.mayBeBlockedByOtherCaller(silent, actors);
       if (waitedMs >= UNREFERENCED_SLEEP_WAIT_MS && this.#detectUnreferencedSleep(silent)) return;
       const undecided = silent.filter(

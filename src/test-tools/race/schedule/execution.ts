@@ -6,7 +6,8 @@ import { Actor, callerLetter, Footprint, isSameRelease, type Operation, Step } f
 import { STEPS_RESOURCE } from '../step/scheduled-call.ts';
 import { BACKGROUND_GRACE_MS, releaseResources } from './clean-up.ts';
 import { Latency } from './latency.ts';
-import { LockFaults, type LossEvent } from './lock-faults.ts';
+import { expireKey, type LossEvent, listLosses, takeLocks } from './lock-injection.ts';
+import { LockReduction } from './lock-reduction.ts';
 import {
   callerOfMove,
   delaysReply,
@@ -90,7 +91,7 @@ export class Execution {
   readonly #model: ExecutionModel;
   readonly #choices: StepChoices;
   readonly #latency: Latency;
-  readonly #lockFaults: LockFaults;
+  readonly #lockReduction: LockReduction;
   #hasFault = false;
   /** Whether every caller has started after the earlier ones had finished. */
   #isSerial = true;
@@ -116,7 +117,7 @@ export class Execution {
     );
     this.#choices = new StepChoices(this.actors, sandbox.runtime.lateReplies, model.memoryModel);
     this.#latency = new Latency(sandbox, this.actors);
-    this.#lockFaults = new LockFaults(sandbox, this.actors, model.memoryModel);
+    this.#lockReduction = new LockReduction(sandbox.runtime, this.actors, model.memoryModel);
     this.pendingTimers = new PendingTimers(sandbox, this.actors);
     this.clockTimesMs = [this.nowMs];
     this.#writeCountAtLastWait = this.#writeCount;
@@ -177,7 +178,7 @@ export class Execution {
 
   /** Returns the possible moves. Only callers that `startable` accepts may be started. */
   possibleMoves(startable: (caller: number) => boolean): readonly Move[] {
-    const moves = this.#lockFaults.reduce(this.#listMoves(startable));
+    const moves = this.#lockReduction.reduce(this.#listMoves(startable));
     if (!this.#latency.isRedundant) return moves;
     const move = pickDefaultMove(moves, undefined);
     return move === undefined ? [] : [move];
@@ -258,7 +259,7 @@ export class Execution {
     return [
       ...crashes.map(({ index }): Move => ({ kind: 'crash', caller: index })),
       ...expiries.map((place): Move => ({ kind: 'expiry', ...place })),
-      ...(this.#allowsFault('lost lock') ? this.#lockFaults.listLosses() : []),
+      ...(this.#allowsFault('lost lock') ? listLosses(this.#sandbox, this.actors) : []),
     ];
   }
 
@@ -307,7 +308,7 @@ export class Execution {
     this.#choices.trackLateSteps(move);
     this.#hasFault ||= isFault(move);
     this.#latency.beginMove();
-    this.#lockFaults.beginMove(move);
+    this.#lockReduction.beginMove(move);
     const waiting = move.kind === 'wait' && !move.isLatency ? this.#listWaitingCallers() : [];
     const finished = this.actors.filter(({ role, isFinished }) => role === 'client' && isFinished);
     const footprint = await this.#dispatch(move);
@@ -320,7 +321,8 @@ export class Execution {
       if (hasWoken || callerOfMove(move) === actor.index)
         this.#lastMoveIndexes[actor.index] = this.moves.length - 1;
     }
-    this.#lockFaults.endMove(move, move.kind === 'step' ? this.#lastStep : undefined);
+    this.#sandbox.keyLocks.endMove();
+    this.#lockReduction.endMove(move, move.kind === 'step' ? this.#lastStep : undefined);
     await this.#awaitBlockedCallers();
     this.#latency.endMove(move, this.#lastStep);
     const mover = 'caller' in move ? this.#actorAt(move.caller) : undefined;
@@ -361,19 +363,21 @@ export class Execution {
     footprint.conflictsWithAll = move.kind !== 'lost lock';
     if (move.kind === 'wait') {
       const { timerPolicy } = this.#sandbox;
-      const sleepers = this.#lockFaults.isLockTick(move) ? [] : this.#sleepingActors;
+      const sleepers = this.#lockReduction.isLockTick(move) ? [] : this.#sleepingActors;
       const woken = sleepers.find((each) => timerPolicy.wakesAtMs(each) === this.nowMs + move.ms);
       if (move.isReplyDeferred) this.#deferTimers(move.ms);
       await this.#advanceTime(move.ms, isLatency(move) && !this.#model.hasRealLatency);
       this.#isSerial &&= !isLatency(move);
       if (woken !== undefined && this.#isSerial && !this.#hasFault) timerPolicy.recordWakeUp(woken);
     } else if (move.kind === 'crash') await this.#crashCaller(move.caller);
-    else if (move.kind === 'lost lock') this.events.push(this.#lockFaults.takeLocks(move, footprint));
-    else {
+    else if (move.kind === 'lost lock') {
+      this.events.push(takeLocks(this.#sandbox, move, footprint));
+      this.#lockReduction.recordLoss(move);
+    } else {
       this.events.push({ kind: 'expiry', key: toText(move.key) });
       footprint.writes.add(resourceName(move));
-      this.#lockFaults.recordExpiry(move);
-      this.#sandbox.host.server.runInternalCommand(move.db, 'DEL', move.key);
+      expireKey(this.#sandbox, move);
+      this.#lockReduction.recordLoss({ isNoticed: false });
     }
     await this.#settle();
     return footprint;
@@ -405,6 +409,8 @@ export class Execution {
     const actor = this.#actorAt(caller);
     const step = new Step(actor, move.fault);
     const { runtime } = this.#sandbox;
+    const grantCount = runtime.locks.grants.length;
+    step.isUnderLock = runtime.locks.isInCriticalSection(actor);
     this.events.push(step);
     this.#lastStep = step;
     this.#hasSteppedSinceWait = true;
@@ -437,6 +443,7 @@ export class Execution {
       if (step.continuationReason === 'lock' && next?.lockRole === undefined) break;
     }
     runtime.locks.protocol = undefined;
+    step.grantedKeys = runtime.locks.grants.slice(grantCount).flatMap(({ keys }) => keys);
     if (move.fault === undefined && !delaysReply(move)) await this.#releaseOnOtherServers(step);
     step.hasWritten ||= step.operations[0]?.kind === 'command' && step.footprint.writes.size > 0;
     this.hasOverlappingJobs ||=

@@ -21,7 +21,7 @@ import { oncePerProcess } from '../../intercept/base/realm.ts';
 import { type KeyLocation, type RedisServer, resourceName } from '../redis/server.ts';
 import { type Actor, Step } from '../runtime/actor.ts';
 import { patchRealWorld } from '../runtime/globals.ts';
-import { excludes, type Grant } from '../runtime/granted-locks.ts';
+import { excludes, type ClientGrant } from '../runtime/granted-locks.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 
 interface Waiter {
@@ -55,7 +55,7 @@ export class LockSteps {
   readonly #runtime: RaceRuntime;
   readonly #server: RedisServer;
   readonly #waiters = new Set<Waiter>();
-  readonly #locationsByGrant = new WeakMap<Grant, readonly KeyLocation[]>();
+  readonly #locationsByGrant = new WeakMap<ClientGrant, readonly KeyLocation[]>();
   /** The stored keys for each list of requested keys. A client's database or key prefix can make them differ. */
   readonly #storedKeysByName = new Map<string, string>();
   #hasAmbiguousNames = false;
@@ -80,7 +80,7 @@ export class LockSteps {
         return this.#observeCall();
       },
       runOutsideSchedule: (work) => runtime.runOutsideSchedule(work),
-      hasRemovedLock: (value) => locks.losses.some(({ lock }) => lock.value === value),
+      hasRemovedLock: (value) => locks.losses.some(({ kind, lock }) => kind === 'client' && lock.value === value),
       onFenceColumn: (column) => runtime.learnFenceColumn(column.replace(/^["`[]|["`\]]$/g, '')),
       onEngineScript: () => {
         locks.usesOwnEngine ||=
@@ -98,7 +98,7 @@ export class LockSteps {
   get nextWakeUpAtMs(): number {
     const { clock, locks } = this.#runtime;
     const blocked = [...this.#waiters].filter((each) => !each.actor.isFinished && this.#mustWait(each));
-    const expiriesMs = (blocked.length > 0 ? locks.grants : [])
+    const expiriesMs = (blocked.length > 0 ? locks.clientGrants : [])
       .flatMap((grant) => this.#listStoredKeys(grant))
       .map(({ db, key }) => this.#server.runInternalCommand(db, 'PTTL', key) as number)
       .flatMap((ttlMs) => (ttlMs < 0 ? [] : clock.elapsedMs + ttlMs + 1));
@@ -110,13 +110,13 @@ export class LockSteps {
   }
 
   /** Removes a lock from Redis, and leaves those of other readers. */
-  removeLock(grant: Grant): void {
+  removeLock(grant: ClientGrant): void {
     for (const { db, key } of this.#listStoredKeys(grant))
       if (this.#server.runInternalCommand(db, 'ZREM', key, fromText(grant.lock.value)) !== 1)
         this.#server.runInternalCommand(db, 'DEL', key);
   }
 
-  #listStoredKeys(grant: Grant): readonly KeyLocation[] {
+  #listStoredKeys(grant: ClientGrant): readonly KeyLocation[] {
     return this.#locationsByGrant.get(grant)?.filter((each) => this.#stores(each, grant.lock)) ?? [];
   }
 
@@ -152,7 +152,7 @@ export class LockSteps {
     const locations = locks.areAtomic
       ? this.#server.keysWithTtl.filter((each) => this.#stores(each, lock))
       : [];
-    const grant = { actor, lock, request, keys: locations.map(resourceName).sort() };
+    const grant: ClientGrant = { kind: 'client', actor, lock, request, keys: locations.map(resourceName).sort() };
     this.#locationsByGrant.set(grant, locations);
     locks.recordGrant(grant);
     highestTokens.set(startMs, Math.max(lock.token, highestTokens.get(startMs) ?? 0));
@@ -198,13 +198,13 @@ export class LockSteps {
     if (this.#hasAmbiguousNames || clock.elapsedMs >= givesUpAtMs || request.options.signal?.aborted)
       return false;
     // The client decides whether a call re-enters a lock, even one that its caller doesn't know to be lost.
-    const own = locks.held.filter((each) => each.actor === actor);
+    const own = locks.listHeldBy(actor);
     if (request.options.reentrant && own.some(({ lock }) => lock.resources.includes(request.resources[0]!)))
       return false;
-    const isIntact = (grant: Grant) =>
+    const isIntact = (grant: ClientGrant) =>
       grant.keys.length > 0 && this.#listStoredKeys(grant).length === grant.keys.length;
     return excludes(
-      locks.grants.filter((each) => each.actor !== actor && isIntact(each)),
+      locks.clientGrants.filter((each) => each.actor !== actor && isIntact(each)),
       request,
     );
   }
@@ -218,13 +218,14 @@ export class LockSteps {
     locks.protocol = protocol;
     // A grant disables the acquisitions of other callers, whichever keys they would touch.
     step.footprint.conflictsWithAll = true;
-    for (const { actor, lock } of locks.held) if (actor.hasCrashed) lock.leaveLocalQueue();
+    for (const { kind, actor, lock } of locks.held) if (kind === 'client' && actor.hasCrashed) lock.leaveLocalQueue();
     try {
       const lock = await acquire();
       step.describeReply = () => 'granted';
       return lock;
     } catch (error) {
       step.describeReply = () => 'refused';
+locks.lockedOutActors.add(step.actor);
       throw error;
     } finally {
       protocol.hasReturned = true;

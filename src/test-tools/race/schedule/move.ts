@@ -7,7 +7,7 @@ import type { OperationFault } from '../runtime/actor.ts';
  *
  * - `'crash'`: a caller dies between two steps.
  * - `'expiry'`: a key with a TTL expires early.
- * - `'lost lock'`: a caller loses its tidelock locks, in a long pause or without noticing, and then continues.
+ * - `'lost lock'`: a caller loses its Redis locks, in a long pause or without noticing, and then continues.
  * - `'lost reply'`: a command runs, but the connection breaks before its reply arrives.
  * - `'lag'`: a replica that is missing the last write answers a read.
  * - `'split pipeline'`: has no effect, because other callers can always run between the commands of a pipeline.
@@ -90,6 +90,10 @@ export function isPlainStep(move: Move): boolean {
 
 export function isFault(move: Move): boolean {
   return move.kind === 'step' ? move.fault !== undefined : move.kind !== 'start' && move.kind !== 'wait';
+}
+
+export function losesLock(moves: readonly Pick<Move, 'kind'>[]): boolean {
+ return moves.some(({ kind }) => kind === 'lost lock');
 }
 
 /** Returns the caller that a move starts or advances, if any. */

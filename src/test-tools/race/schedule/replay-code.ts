@@ -17,7 +17,7 @@
  */
 import { toText } from '../../../base/bytes.ts';
 import { callerIndex, callerLetter } from '../runtime/actor.ts';
-import type { Move } from './move.ts';
+import { losesLock, type Move } from './move.ts';
 
 export type ReplayMove =
   | Exclude<Move, { kind: 'expiry' }>
@@ -57,10 +57,6 @@ export function formatReplayCode(
   // Shorten an endless polling loop to one iteration. That is enough to reproduce it, because on replay the callers
   // keep running after the replay code ends.
   return `${hasConnectSteps ? '*' : ''}${isNewer ? '_' : ''}${locks}${isEndless ? code.replace(REPEATED_SUFFIX_PATTERN, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
-}
-
-function losesLock(moves: readonly ReplayMove[]): boolean {
-  return moves.some(({ kind }) => kind === 'lost lock');
 }
 
 function formatMove(move: Move, next: Move | undefined): string {

@@ -2,6 +2,7 @@
  * Patches the process's clocks, random numbers and sockets for one exploration, and runs the user's functions in that
  * environment.
  */
+
 import { syncBuiltinESMExports } from 'node:module';
 import { realSetImmediate } from '../../../base/event-loop.ts';
 import type { World } from '../../../base/world.ts';
@@ -20,11 +21,14 @@ import { patchUpstash } from '../redis/upstash.ts';
 import { Actor, type CallOutcome, Step } from '../runtime/actor.ts';
 import type { VirtualTimer } from '../runtime/clock.ts';
 import { createWorld, patchRandom, patchRealWorld, patchTime } from '../runtime/globals.ts';
+import type { IgnoredData } from '../runtime/ignored-data.ts';
+import { watchLockedRequests } from '../runtime/locked-requests.ts';
 import { HANG_TIMEOUT_MS, Quiescence } from '../runtime/quiescence.ts';
 import { RaceRuntime } from '../runtime/race-runtime.ts';
 import { RealIo } from '../runtime/real-io.ts';
 import { watchRealTimers } from '../runtime/real-timers.ts';
 import { StepInstrumenter } from '../step/instrument.ts';
+import { KeyLocks } from './key-locks.ts';
 import { LockSteps } from './lock-steps.ts';
 import { TimerPolicy } from './timer-policy.ts';
 
@@ -38,6 +42,7 @@ const CHILD_PROCESS_REASON =
 interface SandboxOptions extends HostOptions, DatabaseOptions {
   readonly environment: NodeJS.ProcessEnv;
   readonly nowMs: number;
+  readonly losesLocks: boolean;
   /** The directories in which the test's packages are looked for, besides the working directory. */
   readonly packageSearchDirectories: readonly string[];
 }
@@ -48,6 +53,8 @@ export class Sandbox {
   readonly timerPolicy: TimerPolicy;
   readonly host: RedisHost;
   readonly lockSteps: LockSteps;
+  readonly keyLocks: KeyLocks;
+  readonly ignored: IgnoredData;
   readonly io: RealIo;
   readonly quiescence: Quiescence;
   readonly stepInstrumenter: StepInstrumenter;
@@ -78,6 +85,11 @@ export class Sandbox {
     this.timerPolicy = new TimerPolicy(runtime);
     this.host = new RedisHost(runtime, options);
     this.lockSteps = new LockSteps(runtime, this.host.server);
+    this.keyLocks = new KeyLocks(runtime, this.host.server, this.lockSteps);
+    this.ignored = options.ignored;
+    runtime.locks.canBeLost = options.losesLocks;
+    if (options.losesLocks)
+      this.host.server.onKeyAccesses = (accesses) => this.keyLocks.recordRequest(accesses);
     this.#clients = new SharedClients(this.host);
     this.#clientHooks = new LibraryHooks(CLIENT_LIBRARIES, this.#clients, patches);
     this.stepInstrumenter = new StepInstrumenter(runtime, patches);
@@ -99,6 +111,8 @@ export class Sandbox {
     patchRandom(this.world, patches);
     patchRealWorld(runtime, this.world, patches);
     this.lockSteps.install(this.world, patches);
+    // Upstash's requests are Redis commands, so its hook must see them first.
+    if (options.losesLocks) watchLockedRequests(runtime, patches);
     patchUpstash(this.host, options.environment, patches);
     this.host.willConnect = () => this.hookClients();
     syncBuiltinESMExports();

@@ -12,6 +12,8 @@ const LOST_LOCK_BUDGET_FACTOR = 5;
 const TIMEOUT_MARGIN_MS = 700;
 /** Beyond this, a search only takes half of the time that its test has left, because another search may follow. */
 const TYPICAL_TEST_TIMEOUT_MS = 5_000;
+/** Later schedules may be this much faster than the first ones, once V8 has optimised the code. */
+const WARM_UP_SPEED_UP = 3;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
 interface Limits {
@@ -27,16 +29,19 @@ export class Budget {
   scheduleCount = 0;
   /** Whether the search was stopped because the test was about to time out. */
   hasTimedOut = false;
+  readonly isDefault: boolean;
   readonly #maxSeconds: number;
   readonly #maxSchedules: number;
   readonly #maxWork: number;
   readonly #deadlineSeconds: number;
   #spentWork = 0;
+  #refunded = { schedules: 0, work: 0 };
   readonly #createdAt = hrtime();
   #firstScheduleStartedAt = hrtime();
 
   constructor({ seconds, schedules, timeoutMs, losesLocks }: Limits) {
     const isDefault = seconds === undefined && schedules === undefined;
+    this.isDefault = isDefault;
     this.#maxSeconds = seconds ?? UNLIMITED;
     this.#maxSchedules = schedules ?? UNLIMITED;
     this.#maxWork = isDefault ? DEFAULT_WORK_BUDGET * (losesLocks ? LOST_LOCK_BUDGET_FACTOR : 1) : UNLIMITED;
@@ -61,17 +66,40 @@ export class Budget {
   resetSpentWork(): void {
     this.scheduleCount = 0;
     this.#spentWork = 0;
+    this.#refunded = { schedules: 0, work: 0 };
+  }
+
+  /** Runs a phase within the budget, and then gives back all that it has spent, except for the time. */
+  async withRefund<Result>(phase: () => Promise<Result>): Promise<Result> {
+    const [schedules, work] = [this.scheduleCount, this.#spentWork];
+    try {
+      return await phase();
+    } finally {
+      this.#refunded.schedules += this.scheduleCount - schedules;
+      this.#refunded.work += this.#spentWork - work;
+    }
+  }
+
+  /** Whether this many more schedules could fit the default budget and the test's timeout. */
+  mayFit(schedules: number): boolean {
+    const factor = schedules / this.scheduleCount;
+    const secondsLeft = this.#deadlineSeconds - secondsSince(this.#createdAt);
+    return (
+      factor * this.#spentWork <= this.#maxWork &&
+      factor * secondsSince(this.#firstScheduleStartedAt) <= WARM_UP_SPEED_UP * secondsLeft
+    );
   }
 
   /** The number of schedules that still fit, if they cost as much as the earlier ones. */
   get remainingSchedules(): number {
-    return this.scheduleCount / this.#spentFraction - this.scheduleCount;
+    const charged = this.scheduleCount - this.#refunded.schedules;
+    return charged / this.#spentFraction - charged;
   }
 
   get #spentFraction(): number {
     return Math.max(
-      this.scheduleCount / this.#maxSchedules,
-      this.#spentWork / this.#maxWork,
+      (this.scheduleCount - this.#refunded.schedules) / this.#maxSchedules,
+      (this.#spentWork - this.#refunded.work) / this.#maxWork,
       secondsSince(this.#firstScheduleStartedAt) / this.#maxSeconds,
     );
   }

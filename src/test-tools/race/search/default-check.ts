@@ -1,6 +1,6 @@
 /** Applies the default check to a run, and runs more serial schedules if none of the known ones explains its outcome. */
 import type { SerialMatch, SerialOutcomes } from '../check/serial-outcomes.ts';
-import { delaysReply } from '../schedule/move.ts';
+import { delaysReply, losesLock } from '../schedule/move.ts';
 import { hasInstantLatency, type Run, type Runner, type RunScope } from './runner.ts';
 import { WaitingTimeCheck } from './waiting-time.ts';
 
@@ -28,6 +28,8 @@ export class DefaultCheck {
   readonly #source: SerialSource;
   readonly #waitingTime: WaitingTimeCheck;
   #serialSearch: SerialSearch | undefined;
+  /** The serial schedules that have run since one of them last explained an outcome. */
+  #fruitlessRunCount = 0;
 
   constructor(runner: Runner, scope: RunScope, source: SerialSource) {
     this.#runner = runner;
@@ -77,11 +79,15 @@ export class DefaultCheck {
     const search = (this.#serialSearch ??= this.#source.createSerialSearch());
     const isUnfinished = () => goal > 0 && search.preemptionBound < goal;
     for (let runs = 0; runs < MAX_SERIAL_RUNS && isUnfinished(); runs++) {
-      const mayStop = runs >= MIN_SERIAL_RUNS && search.preemptionBound >= reorderings;
-      if (mayStop && budget.isExhausted(SERIAL_BUDGET_FRACTION)) break;
+      // After a loss, the loss is a far likelier cause than an order that is more unusual than this run's own.
+      const hasTriedEnough = losesLock(moves)
+        ? this.#fruitlessRunCount >= MIN_SERIAL_RUNS
+        : runs >= MIN_SERIAL_RUNS && budget.isExhausted(SERIAL_BUDGET_FRACTION);
+      if (hasTriedEnough && search.preemptionBound >= reorderings) break;
       const failure = await search.explore(goal, UNLIMITED, 1);
       if (failure !== undefined) return { run: failure };
       match = serialOutcomes.match(outcome);
+      this.#fruitlessRunCount = isSettled(match) ? 0 : this.#fruitlessRunCount + 1;
       if (isSettled(match)) return undefined;
     }
     if (serialOutcomes.outcomes.length > serialCount)

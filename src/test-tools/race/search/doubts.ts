@@ -15,6 +15,8 @@ export interface Doubt<Run> {
 /** The kinds of doubt, from the likeliest race to the least likely. Loggers and metrics are mostly synchronous. */
 const RANKING = [
   'call',
+  'same change',
+  'no work',
   'timeout',
   'error',
   'refusal',

@@ -7,8 +7,9 @@
  * bounded by default, which loses little: most concurrency bugs need no more than two preemptions (Musuvathi and Qadeer,
  * 2007).
  */
+
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
-import type { Move } from '../schedule/move.ts';
+import { losesLock, type Move } from '../schedule/move.ts';
 import type { ReplayCode } from '../schedule/replay-code.ts';
 import { ContextBoundedSearch, DivergenceError } from './context-bounding.ts';
 import {
@@ -22,7 +23,7 @@ import {
 } from './determinism.ts';
 import { Doubts } from './doubts.ts';
 import { createRandomStrategy } from './random-schedules.ts';
-import { replay } from './replay.ts';
+import { replay, ScheduleMismatch } from './replay.ts';
 import {
   followPlan,
   type RecordingLevel,
@@ -36,6 +37,7 @@ import {
 import { type Collision, findCollision } from './same-millisecond.ts';
 import { createLateReplyStrategy, splitsInitialOperations } from './shared-connection.ts';
 import { dropCallers, removeContextSwitches } from './shrink.ts';
+import { differsOnlyInResults, endsSearch, type SweepCoverage, sweep } from './sweep.ts';
 
 /** With more callers than this, the search first tries the callers two at a time. */
 const MAX_CALLERS_WITHOUT_PAIRS = 3;
@@ -66,8 +68,17 @@ export interface SearchCoverage {
   readonly hasInterleaved: boolean;
   /** The preemption bound that the exhaustive search has reached. It only runs if the reduced one is complete. */
   readonly sharedMemoryPreemptionBound: number;
+  readonly sweep?: SweepCoverage | undefined;
   readonly collision?: Collision | undefined;
 }
+
+const ONLY_SERIAL_COVERAGE: SearchCoverage = {
+  preemptionBound: 0,
+  pairPreemptionBound: undefined,
+  randomScheduleCount: 0,
+  hasInterleaved: false,
+  sharedMemoryPreemptionBound: 0,
+};
 
 export class Explorer {
   readonly #runner: Runner;
@@ -138,7 +149,7 @@ export class Explorer {
   replay(code: ReplayCode): Promise<Run> {
     return this.#withRestarts(async () => {
       const runner = this.#runner;
-      const run = await replay(runner, code);
+      const run = await (losesLock(code.moves) ? this.#replayLoss(code) : replay(runner, code));
       const checked = await this.#checkRun(run);
       const failsSerially = async () => (await runner.run(run.scope, followPlan([]))).problem !== undefined;
       const needsTail =
@@ -155,6 +166,22 @@ export class Explorer {
       }
       return checked;
     });
+  }
+
+  /** Another library's lock is only recognised in runs without a fault, and each discovery restarts the replay. */
+  async #replayLoss(code: ReplayCode): Promise<Run> {
+    const {
+      sandbox: { keyLocks },
+      allCallersScope,
+    } = this.#runner;
+    if (keyLocks.hasFoundLock) await this.#getOrCreateSearch(allCallersScope).explore(0, 1);
+    try {
+      return await replay(this.#runner, code);
+    } catch (error) {
+      if (error instanceof ScheduleMismatch && keyLocks.isActive && !keyLocks.hasFoundLock)
+        await this.#getOrCreateSearch(allCallersScope).explore(1, 1);
+      throw error;
+    }
   }
 
   /** Runs the serial schedules of all callers, after a failure. Returns undefined if they don't all pass within the budget. */
@@ -268,10 +295,8 @@ export class Explorer {
   async #runSearchPhases(): Promise<Run | SearchCoverage> {
     const runner = this.#runner;
     const { allCallersScope } = runner;
-    const singleProcessScope = { ...allCallersScope, ...SINGLE_PROCESS_MODEL };
     const hasPairs = allCallersScope.callers.length > MAX_CALLERS_WITHOUT_PAIRS;
     const pairs = hasPairs ? this.#listPairSearches(allCallersScope) : [];
-    const listMemoryPairs = () => (runner.sharesMemory ? this.#listPairSearches(singleProcessScope) : []);
     const pairFailure =
       (await this.#exploreEach(pairs, 1, PAIR_BUDGET_FRACTION)) ??
       (await this.#exploreEach(pairs, MAX_PAIR_PREEMPTIONS, PAIR_BUDGET_FRACTION));
@@ -279,6 +304,23 @@ export class Explorer {
     const serialFailure = pairFailure ?? (await search.explore(0, SYSTEMATIC_BUDGET_FRACTION));
     if (serialFailure !== undefined) return serialFailure;
     if (search.preemptionBound >= 0) this.#checkCallerFailures();
+    const swept = await runner.budget.withRefund(() => sweep(runner, (run) => this.#checkRun(run)));
+    if (swept !== undefined && 'moves' in swept) return this.#removeContextSwitches(swept);
+    if (swept !== undefined) this.#includeTrailingWork();
+    const result =
+      swept && endsSearch(runner, swept)
+        ? ONLY_SERIAL_COVERAGE
+        : await this.#exploreInterleavings(search, pairs);
+    return 'moves' in result ? result : { ...result, sweep: swept };
+  }
+
+  async #exploreInterleavings(
+    search: ContextBoundedSearch,
+    pairs: readonly ContextBoundedSearch[],
+  ): Promise<Run | SearchCoverage> {
+    const runner = this.#runner;
+    const singleProcessScope = { ...runner.allCallersScope, ...SINGLE_PROCESS_MODEL };
+    const listMemoryPairs = () => (runner.sharesMemory ? this.#listPairSearches(singleProcessScope) : []);
     const failure =
       (await search.explore(MAX_PAIR_PREEMPTIONS, PAIR_BUDGET_FRACTION)) ??
       (await this.#exploreEach(listMemoryPairs(), 1, SYSTEMATIC_BUDGET_FRACTION)) ??
@@ -367,10 +409,18 @@ export class Explorer {
     let count = 0;
     for (; !runner.budget.isExhausted(); count++) {
       const run = await this.#checkRun(await runner.run(runner.allCallersScope, strategy));
-      if (run.problem !== undefined)
-        return removeContextSwitches(run, this.#runAndCheckPlan, () => runner.budget.isPastHardDeadline);
+      if (run.problem !== undefined) return this.#removeContextSwitches(run);
     }
     return count;
+  }
+
+  async #removeContextSwitches(run: Run): Promise<Run> {
+    const shrunk = await removeContextSwitches(
+      run,
+      this.#runAndCheckPlan,
+      () => this.#runner.budget.isPastHardDeadline,
+    );
+    return differsOnlyInResults(shrunk) && !differsOnlyInResults(run) ? run : shrunk;
   }
 
   /** Applies the default check to a run. */

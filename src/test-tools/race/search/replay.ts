@@ -71,9 +71,7 @@ class ReplayStrategy implements Strategy {
     this.#nextMoveIndex++;
     const move = this.#toMove(replayMove, execution);
     if (typeof move !== 'string') return move;
-    const isChecking = ({ caller }: StepMove) =>
-      [...(execution.actors[caller]?.openCalls ?? [])].some(({ isHidden }) => isHidden);
-    if (replayMove.kind === 'step' && !postponed && isChecking(replayMove)) this.#postponedStep = replayMove;
+    if (replayMove.kind === 'step' && !postponed && execution.actors[replayMove.caller]?.isRunningCheck) this.#postponedStep = replayMove;
     else this.mismatchReason = move;
     return this.choose(moves, execution);
   }

@@ -1,5 +1,5 @@
 /** Runs one schedule from `setup` to `finally`, with a strategy that picks the moves, and checks the user's invariants. */
-import { describeThrown, readCallResult } from '../check/call-result.ts';
+import { describeThrown, isFailure, readCallResult } from '../check/call-result.ts';
 import { maskFencingTokens } from '../check/fencing-tokens.ts';
 import { NondeterminismMasker } from '../check/nondeterminism-masker.ts';
 import { captureOutcome, type Outcome } from '../check/outcome.ts';
@@ -16,7 +16,15 @@ import {
   MAX_MOVES,
   type TraceEvent,
 } from '../schedule/execution.ts';
-import { callerOfMove, isLatency, type Move, moveId, pickDefaultMove } from '../schedule/move.ts';
+import {
+  callerOfMove,
+  isFault,
+  isLatency,
+  losesLock,
+  type Move,
+  moveId,
+  pickDefaultMove,
+} from '../schedule/move.ts';
 import type { Sandbox } from '../schedule/sandbox.ts';
 import type { Budget } from './budget.ts';
 import { CallerFailures } from './caller-failures.ts';
@@ -227,6 +235,7 @@ export class Runner {
     const { openedConnectionCount } = host;
     runtime.beginSchedule(level === 'report');
     this.sandbox.lockSteps.beginSchedule();
+    this.sandbox.keyLocks.beginSchedule();
     host.server.reset();
     await databases.restore();
     if (this.restoreSetupData === undefined) await this.scenario.prepare();
@@ -329,7 +338,8 @@ export class Runner {
     const victim = execution.actors.find(
       ({ deadlockError, callOutcome: outcome }) => deadlockError !== undefined && outcome?.kind === 'threw',
     );
-    if (victim !== undefined)
+    // Two holders may well deadlock. The victim rolls back, so it is checked like any call that fails after a loss.
+    if (victim !== undefined && !losesLock(execution.moves))
       return { problem: { kind: 'deadlock', caller: victim.index, error: victim.deadlockError } };
     const stuck = execution.runningActors.filter(({ role }) => role === 'client').map(({ index }) => index);
     // Stuck callers are only a problem if every caller took part in the run. Otherwise they may just be waiting for a
@@ -337,6 +347,7 @@ export class Runner {
     if (stuck.length > 0)
       return omitsCallers(scope, this.allCallersScope) ? {} : { problem: { kind: 'stuck', callers: stuck } };
     execution.pendingTimers.setAside();
+    if (!execution.moves.some(isFault)) this.sandbox.keyLocks.learn(isFailure);
     if (this.usesDefaultCheck) return { outcome: await this.#captureOutcome(execution) };
     await this.sandbox.databases.readChanges();
     const results = this.allCallersScope.callers.map((at) => readCallResult(callOutcomes[at])?.value);

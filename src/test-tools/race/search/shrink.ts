@@ -67,6 +67,8 @@ function listSimplerPlans(moves: readonly Move[], at: number): readonly (readonl
   if (next < 0) return [];
   const nextEnd = endOfCallerBlock(moves, next);
   const [before, block, between] = [moves.slice(0, at), moves.slice(at, end), moves.slice(end, next)];
+  // A caller that only sleeps between two steps can't take them any earlier.
+  if (move.kind === 'wait' || between.every(({ kind }) => kind === 'wait')) return [];
   const rest = moves.slice(end);
   return [
     [...before, ...block, ...rest.filter(isOwn), ...rest.filter((each) => !isOwn(each))],

@@ -199,7 +199,12 @@ export class ScheduledCall {
       if (this.#lastStep !== undefined) this.#lastStep.hasWritten = true;
       if (this.#options.isUncertain)
         possibleWrites.push({ kind: 'uncertain call', text, mayBeHarmless: true });
-      else writes.push({ kind, text, mayBeHarmless: mayHaveChangedNothing(result) });
+      else {
+        // With `lost lock`, a call that fails and rolls back may pass, so whatever its rollback can't undo must count.
+        const owner = kind === 'call' && this.#runtime.locks.canBeLost ? this.#options.queueOwner : undefined;
+        writes.push({ kind, text, owner, mayBeHarmless: mayHaveChangedNothing(result) });
+        if (this.#lastStep !== undefined) this.#lastStep.write = writes.at(-1);
+      }
     } else if (kind === 'call' && (isWrite || sql === undefined) && !isConnection(result))
       possibleWrites.push({ kind: 'presumed read', text, mayBeHarmless: true });
   }
@@ -230,10 +235,11 @@ export class ScheduledCall {
 
   #scheduleCommit(body: PromiseLike<unknown>, writesBefore: number): Promise<unknown> {
     const actor = this.#actor;
-    const { name } = this.#options;
+    const { name, queueOwner } = this.#options;
+    const owner = this.#lastStep?.usesDatabase ? undefined : queueOwner;
     return new Promise((resolve, reject) => {
       const rollBack = (error: unknown) => {
-        actor.writes.length = Math.min(actor.writes.length, writesBefore);
+        actor.rollBackWrites(writesBefore, owner);
         reject(error);
       };
       const onCrash = () => rollBack(new Error(CRASHED_MESSAGE));

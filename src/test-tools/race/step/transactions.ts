@@ -8,6 +8,8 @@ interface Statement {
   readonly sql: string | undefined;
   /** Set if the statement is known to be part of a transaction, whose start may not have been seen. */
   readonly isInTransaction?: boolean;
+  /** The object in `steps` that runs the statement, if any. */
+  readonly owner?: object;
   rollBack?(): unknown;
 }
 
@@ -19,10 +21,10 @@ export class TransactionTracker {
   >();
 
   /** Call this before a statement runs. */
-  track(actor: Actor, connection: object, { sql = '', isInTransaction, rollBack }: Statement): void {
+  track(actor: Actor, connection: object, { sql = '', isInTransaction, owner, rollBack }: Statement): void {
     const open = this.#openByConnection.get(connection);
     if (/^(commit|end|rollback(?! to))\b/i.test(sql)) {
-      if (/^rollback/i.test(sql)) open?.actor.writes.splice(open.writesBefore);
+      if (/^rollback/i.test(sql)) open?.actor.rollBackWrites(open.writesBefore, owner);
       this.#openByConnection.delete(connection);
     } else if (/^(begin|start transaction)\b/i.test(sql) || (isInTransaction && open?.actor !== actor)) {
       const own = { actor, writesBefore: actor.writes.length };
@@ -30,7 +32,7 @@ export class TransactionTracker {
       actor.crashCallbacks.push(() => {
         if (this.#openByConnection.get(connection) !== own) return undefined;
         this.#openByConnection.delete(connection);
-        actor.writes.splice(own.writesBefore);
+        actor.rollBackWrites(own.writesBefore, owner);
         return rollBack?.();
       });
     }

@@ -1,0 +1,53 @@
+/**
+ * Notices HTTP requests that a caller sends under a lock, unless they are part of a call to `steps`. No fence stops them, and the
+ * default check wouldn't see one being repeated. Sockets don't show them all, because nock and MSW open none.
+ */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import http, { type ClientRequest } from 'node:http';
+import https from 'node:https';
+import type { Patches } from '../../intercept/base/patches.ts';
+import type { RaceRuntime } from './race-runtime.ts';
+
+/** Reports the requests of undici, and so those of a client that saved `fetch` before the exploration. */
+const UNDICI_CHANNEL = 'undici:request:create';
+const FETCH_ADVICE = 'Add `steps: { fetch }`';
+const CLIENT_ADVICE =
+  'List the object whose method sends it, as in `steps: { payments }` or `steps: { axios }`';
+
+export function watchLockedRequests(runtime: RaceRuntime, patches: Patches): void {
+  let hasReported = false;
+  const report = (method: string, url: string, advice: string) => {
+    const actor = runtime.scheduledActor;
+    if (hasReported || actor === undefined || actor !== runtime.originActor) return;
+    if (runtime.locks.listHeldBy(actor).length === 0) return;
+    hasReported = true;
+    runtime.setAside(
+      `a caller sends ${method.toUpperCase()} ${removeSecrets(url)} under its lock. A lost lock may repeat that request, which wasn't checked. ${advice}`,
+    );
+  };
+  patches.intercept(globalThis, 'fetch', (original, self, args) => {
+    const [input, init] = args as [Partial<Request>?, RequestInit?];
+    report(init?.method ?? input?.method ?? 'GET', input?.url ?? String(input), FETCH_ADVICE);
+    return original.apply(self, args);
+  });
+  for (const module of [http, https])
+    for (const name of ['request', 'get'])
+      patches.intercept(module, name, (original, self, args) => {
+        const request = original.apply(self, args);
+        // A mock may return anything.
+        const { method = 'GET', host = '', path = '/' }: Partial<ClientRequest> = Object(request);
+        report(method, host + path, CLIENT_ADVICE);
+        return request;
+      });
+  const onUndiciRequest = (message: unknown) => {
+    const { request } = message as { request: Record<'method' | 'origin' | 'path', string> };
+    report(request.method, request.origin + request.path, CLIENT_ADVICE);
+  };
+  subscribe(UNDICI_CHANNEL, onUndiciRequest);
+  patches.onUndo(() => unsubscribe(UNDICI_CHANNEL, onUndiciRequest));
+}
+
+/** Removes the credentials and the query, because the warning ends up in CI's log. */
+function removeSecrets(url: string): string {
+  return url.replace(/(?<=\/\/)[^/]*@|\?.*/g, '');
+}

@@ -1,0 +1,213 @@
+/**
+ * The sweep: about eight schedules for each step of a critical section, which take the lock away at each of them.
+ *
+ * The context-bounded search needs two preemptions to expose a misplaced fence, and so a quadratic number of schedules. The sweep
+ * finds nearly all such bugs in a linear number, but proves nothing about other schedules.
+ */
+import { callerOfMove, isPlainStep, type Move, pickDefaultMove } from '../schedule/move.ts';
+import { InterleavingCounter } from './interleaving-counter.ts';
+import { followPlan, type Run, type Runner, type Strategy } from './runner.ts';
+
+/** Each retry of another library is a step, so a longer section under its lock has too many orders. */
+const MAX_SHORT_SECTION_STEPS = 6;
+/** Even a section in one transaction has about this many orders for each step, because a query can block at any of them. */
+const SIMPLE_ORDERS_PER_STEP = 4;
+/** The search of shared variables varies each of those orders further. This is below the number for any section that we measured. */
+const SCHEDULES_PER_SIMPLE_ORDER = 20;
+
+export interface SweepCoverage {
+  readonly passedCount: number;
+  readonly plannedCount: number;
+  /** The number of points at which the longer critical section can lose its lock. */
+  readonly stepCount: number;
+  readonly lockNames: readonly string[];
+  /** Whether both callers take the same steps. Otherwise, taking turns doesn't line them up, and the sweep misses more. */
+  readonly areCallersAlike: boolean;
+  /** About how many orders the conflicting steps have after a loss. */
+  readonly interleavingCount: number;
+}
+
+interface SerialRun extends Run {
+  readonly first: number;
+  /** Before each move: the possible moves, and how many locks had been granted. */
+  readonly points: readonly { readonly choices: readonly Move[]; readonly grantCount: number }[];
+  readonly lockNames: readonly string[];
+}
+
+type Prefix = readonly Move[];
+
+/** Returns a run that fails, or what was covered. Returns undefined unless there are two callers, and a lock to lose. */
+export async function sweep(
+  runner: Runner,
+  check: (run: Run) => Promise<Run>,
+): Promise<Run | SweepCoverage | undefined> {
+  const { scenario, budget, allCallersScope, sandbox } = runner;
+  const hasTwoCallers = scenario.callers.length === 2 && allCallersScope.callers.length === 2;
+  if (
+    !scenario.faults.includes('lost lock') ||
+    !hasTwoCallers ||
+    sandbox.runtime.locks.lockingCallers.size === 0
+  )
+    return undefined;
+  const [a, b] = [await runSerially(runner, 0), await runSerially(runner, 1)];
+  const areIdentical = scenario.firstIdenticalCallerIndexes[1] === 0;
+  const plans = [...listPlans(a, b), ...(areIdentical ? [] : listPlans(b, a))];
+  const counter = new InterleavingCounter();
+  let passedCount = 0;
+  let wrongResult: Run | undefined;
+  for (; passedCount < plans.length && !budget.isExhausted(); passedCount++) {
+    const run = await check(await runner.run(allCallersScope, plans[passedCount]!));
+    // Damaged data makes the better report, but a wrong result still fails the test.
+    if (differsOnlyInResults(run)) wrongResult ??= run;
+    else if (run.problem !== undefined) return run;
+    counter.add(run);
+  }
+  return (
+    wrongResult ?? {
+      passedCount,
+      plannedCount: plans.length,
+      stepCount: Math.max(listLosses(a, 0).length, listLosses(b, 1).length),
+      lockNames: a.lockNames.length > 0 ? a.lockNames : b.lockNames,
+      areCallersAlike: `${listStepNames(a, 0)}` === `${listStepNames(b, 1)}`,
+      interleavingCount: counter.count(),
+    }
+  );
+}
+
+export function isFinished(coverage: SweepCoverage | undefined): boolean {
+  return coverage !== undefined && coverage.passedCount === coverage.plannedCount;
+}
+
+/** Whether the options ask for more than a sweep checks. */
+export function asksForFullSearch({ budget, scenario }: Runner): boolean {
+  return (
+    !budget.isDefault ||
+    scenario.needsAllInterleavings ||
+    scenario.faults.some((each) => each !== 'lost lock')
+  );
+}
+
+/** Whether to stop after the sweep, because a complete search couldn't finish. The estimate must stay low, so that one which can, does. */
+export function endsSearch(runner: Runner, coverage: SweepCoverage): boolean {
+  const { stepCount, interleavingCount, areCallersAlike } = coverage;
+  if (!isFinished(coverage) || !areCallersAlike || asksForFullSearch(runner)) return false;
+  if (runner.sandbox.keyLocks.hasFoundLock && stepCount > MAX_SHORT_SECTION_STEPS) return true;
+  const share = runner.scenario.firstIdenticalCallerIndexes[1] === 0 ? 0.5 : 1;
+  const simpleOrders = runner.sharesMemory
+    ? Math.min(interleavingCount, share * SIMPLE_ORDERS_PER_STEP * stepCount)
+    : 0;
+  return !runner.budget.mayFit(interleavingCount + SCHEDULES_PER_SIMPLE_ORDER * simpleOrders);
+}
+
+export function differsOnlyInResults({ problem }: Run): boolean {
+  return problem?.kind === 'not serializable' && problem.serialOutcomes.hasSameEffects(problem.outcome);
+}
+
+async function runSerially(runner: Runner, first: number): Promise<SerialRun> {
+  const { locks } = runner.sandbox.runtime;
+  const plan = followPlan([{ kind: 'start', caller: first }]);
+  const points: SerialRun['points'][number][] = [];
+  const run = await runner.run(runner.allCallersScope, {
+    choose(choices, execution) {
+      points.push({ choices, grantCount: locks.grants.length });
+      return plan.choose(choices, execution);
+    },
+  });
+  return { ...run, first, points, lockNames: locks.names };
+}
+
+/** Lists the schedules in which the first caller of `run` starts. `mirror` is the serial run that the other one starts. */
+function listPlans(run: SerialRun, mirror: SerialRun): readonly Strategy[] {
+  const [holder, successor] = [run.first, mirror.first];
+  const losses = listLosses(run, holder);
+  const countGrants = (prefix: Prefix = []) => run.points[prefix.length - 1]?.grantCount;
+  const earliestLosses = losses.filter((prefix, at) => countGrants(prefix) !== countGrants(losses[at - 1]));
+  const successorSteps = listStepNames(mirror, successor);
+  const hasSecondPath = `${listStepNames(run, successor)}` !== `${successorSteps}`;
+  const thenSuccessor = (prefix: Prefix) => continueWith(prefix, () => successor);
+  return [
+    // The successor does all its work between two steps of the holder.
+    ...[...losses, ...listUnlockedPrefixes(run)].map(thenSuccessor),
+    // The successor finds the lock taken.
+    ...earliestLosses.map((prefix) => thenSuccessor(prefix.slice(0, -1))),
+    // The holder does all its work between two steps of the successor, which exposes a fence that is entered too late.
+    ...earliestLosses.flatMap((prefix) =>
+      [...successorSteps.keys()]
+        .slice(2)
+        .map((lead) => continueWith(prefix, (steps) => (steps < lead ? successor : holder))),
+    ),
+    // The same two, after one operation of a `Promise.all` has overtaken another.
+    ...listOvertakings(run).map((prefix) =>
+      thenSuccessor([...prefix, { kind: 'lost lock', caller: holder, isNoticed: false }]),
+    ),
+    ...listOvertakings(mirror).map((prefix) => continueWith([...(losses[0] ?? []), ...prefix], () => holder)),
+    // They take turns, at each distance, once the successor has reached its lock.
+    ...losses.map((prefix) => {
+      const lead = listLosses(mirror, successor)[0]?.filter(isPlainStep).length ?? 0;
+      return continueWith(prefix, (steps) => (steps > lead && (steps - lead) % 2 === 1 ? holder : successor));
+    }),
+    // The holder's request still runs after a pause. It may then stop halfway, or clean up after its successor's work.
+    ...listLosses(run, holder, true).map((prefix) =>
+      continueWith(prefix, (steps) => (steps === 0 ? holder : successor)),
+    ),
+    // The successor may stop halfway too, in the steps that it only takes in second place.
+    ...(hasSecondPath ? listPausesOrLosses(run, successor).map(thenSuccessor) : []),
+  ];
+}
+
+/** Lists the prefixes of a run, each followed by one of the moves that it could have made instead. */
+function listBranches({ moves, points }: SerialRun, accepts: (move: Move) => boolean): readonly Prefix[] {
+  return points.flatMap(({ choices }, at) =>
+    choices.filter(accepts).map((move) => [...moves.slice(0, at), move]),
+  );
+}
+
+function listLosses(run: SerialRun, caller: number, isNoticed = false): readonly Prefix[] {
+  return listBranches(
+    run,
+    (move) => move.kind === 'lost lock' && move.caller === caller && move.isNoticed === isNoticed,
+  );
+}
+
+function listPausesOrLosses(run: SerialRun, caller: number): readonly Prefix[] {
+  const pauses = listLosses(run, caller, true);
+  return pauses.length > 0 ? pauses : listLosses(run, caller);
+}
+
+function listOvertakings(run: SerialRun): readonly Prefix[] {
+  return listBranches(
+    run,
+    (move) =>
+      move.kind === 'step' && isPlainStep(move) && move.caller === run.first && move.operationIndex > 0,
+  );
+}
+
+/** Lists the prefixes after which the first caller is under way, but holds no lock. */
+function listUnlockedPrefixes({ moves, points }: SerialRun): readonly Prefix[] {
+  return points.flatMap(({ choices }, at) => {
+    const has = (kind: Move['kind']) => choices.some((move) => move.kind === kind);
+    return has('start') && (has('step') || has('wait')) && !has('lost lock') ? [moves.slice(0, at)] : [];
+  });
+}
+
+/** @param pickCaller receives the number of steps since the prefix. If its caller is blocked, the other one runs */
+function continueWith(prefix: Prefix, pickCaller: (stepCount: number) => number): Strategy {
+  const plan = followPlan(prefix);
+  return {
+    choose(moves, execution) {
+      if (execution.moves.length < prefix.length) return plan.choose(moves, execution);
+      const caller = pickCaller(execution.moves.slice(prefix.length).filter(isPlainStep).length);
+      const own = moves.filter((move) => callerOfMove(move) === caller);
+      const wait = execution.actors[caller]!.isFinished
+        ? undefined
+        : moves.find(({ kind }) => kind === 'wait');
+      return pickDefaultMove(own, caller) ?? wait ?? pickDefaultMove(moves, caller);
+    },
+  };
+}
+
+function listStepNames({ events }: Run, caller: number): readonly (string | undefined)[] {
+  return events.flatMap((each) =>
+    each.kind === 'step' && each.actor.index === caller ? [each.operations[0]?.name] : [],
+  );
+}

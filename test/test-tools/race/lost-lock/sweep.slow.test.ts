@@ -1,0 +1,115 @@
+/** The sweep alone agrees with brute force, and a pass says what it has checked. */
+import fc from 'fast-check';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { type ExploreOptions, explore, RaceFound } from '../../../../src/race.ts';
+import { Redlock, redisFence } from '../../../../src/redlock.ts';
+import { Budget } from '../../../../src/test-tools/race/search/budget.ts';
+import { quickOrFull } from '../../../support/effort.ts';
+import { warningOf } from '../../../support/race/warning.ts';
+import { connect } from './clients.ts';
+import { hasBug, PROGRAM, type Program } from './section-model.ts';
+import { AMOUNTS, createAccount, WRONG_SECTIONS } from './sections.ts';
+
+const STORE = "for at, key in ipairs(KEYS) do redis.call('SET', key, ARGV[at]) end";
+
+afterEach(() => vi.restoreAllMocks());
+
+function prepare(...programs: readonly Program[]): ExploreOptions {
+  const redis = connect();
+  const [locks, fence] = [new Redlock([redis]), redisFence(redis)];
+  const clients = AMOUNTS.map(
+    (amount, caller) => () =>
+      locks.using('wallet:7', async (lock) => {
+        let [x, y] = [0, 0];
+        const instructions: Record<string, () => unknown> = {
+          x: async () => (x = Number(await redis.get('x'))),
+          y: async () => (y = Number(await redis.get('y'))),
+          X: () => redis.set('x', x + amount),
+          Y: () => redis.set('y', y + amount),
+          e: () => fence.enter(lock),
+          F: () => fence.eval(lock, STORE, ['x', 'y'], [x + amount, y + amount]),
+          G: () => fence.eval(lock, STORE, ['x'], [x + amount]),
+          i: () => redis.incrby('z', amount),
+          n: () => redis.get('unrelated'),
+          c: () => lock.signal.throwIfAborted(),
+        };
+        for (const each of programs[caller] ?? programs[0]!) await instructions[each]!();
+      }),
+  );
+  return { clients, faults: ['lost lock'] };
+}
+
+describe('if nothing but the sweep fits the budget', () => {
+  beforeEach(() => void vi.spyOn(Budget.prototype, 'mayFit').mockReturnValue(false));
+
+  it.each([...new Set(fc.sample(PROGRAM, quickOrFull(12, 400)))])(
+    'it agrees with brute force on %s',
+    async (program) => {
+      const search = explore(prepare(program));
+      if (hasBug(program)) await expect(search).rejects.toThrow(RaceFound);
+      else expect((await search).summary).toMatch(/^survived/);
+    },
+  );
+
+  it.each(Object.entries(WRONG_SECTIONS))('it fails a section that %s', async (_, section) => {
+    const redis = connect();
+    const locks = new Redlock([redis]);
+    const clients = AMOUNTS.map((amount) => () => section(createAccount(redis, locks, amount)));
+    await expect(
+      explore({ clients, faults: ['lost lock'], refused: (result) => result === 'busy' }),
+    ).rejects.toThrow(RaceFound);
+  });
+
+  it('the search still goes on for callers that take different steps', async () => {
+    expect(await explore({ ...prepare('i', 'ni'), sharesMemory: false })).toMatchObject({ isComplete: true });
+  });
+});
+
+it('passes a long section without a warning, in a linear number of schedules', async () => {
+  const warn = vi.spyOn(console, 'warn');
+  const { tried, ...result } = await explore(prepare('i'.repeat(15)));
+  expect(result).toMatchObject({
+    isComplete: false,
+    isConclusive: true,
+    summary: 'survived the loss of wallet:7 at each of 15 steps',
+  });
+  expect(tried).toBeLessThan(60 + 9 * 15);
+  expect(warn).not.toHaveBeenCalled();
+});
+
+it("warns if a budget that you have set runs out, without naming tidelock's keys or asking for fewer callers", async () => {
+  expect(await warningOf({ ...prepare('eiiii'), schedules: 80 })).toMatch(
+    /which cover the loss of wallet:7 at each of 5 steps.* Raise `schedules` or `seconds`, or reduce the callers' steps on shared data \(z\)\.$/,
+  );
+});
+
+it.each(quickOrFull(['ii'], ['i', 'ii', 'iiiii', 'exG', 'exnnncF']))(
+  "doesn't overestimate the complete search of %s",
+  async (program) => {
+    const mayFit = vi.spyOn(Budget.prototype, 'mayFit');
+    const { tried, isComplete } = await explore(prepare(program));
+    expect(isComplete).toBe(true);
+    expect(mayFit.mock.lastCall?.[0]).toBeLessThan(tried);
+  },
+);
+
+it('warns if the sweep is cut short', async () => {
+  expect(await warningOf({ ...prepare('i'.repeat(15)), schedules: 30 })).toMatch(
+    /after \d+ of the \d+ schedules that take the lock away/,
+  );
+});
+
+it('throws if the budget runs out before any takeover', async () => {
+  await expect(explore({ ...prepare('xX'), schedules: 3 })).rejects.toThrow(
+    /^Nothing was checked: .* before any caller took over a lost lock/,
+  );
+});
+
+it("doesn't take the sweep out of the budget for all orders", async () => {
+  const options = { ...prepare('exG'), sharesMemory: false };
+  const { tried } = await explore(options);
+  // The systematic search gets 70% of a budget.
+  expect(await explore({ ...options, schedules: Math.floor((tried - 15) / 0.7) })).toMatchObject({
+    isComplete: true,
+  });
+});
