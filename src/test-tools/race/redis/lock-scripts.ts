@@ -33,6 +33,13 @@ const CALLER_SCRIPTS: ReadonlySet<ScriptName> = new Set([
   'unlock',
 ]);
 
+const SCRIPT_BY_SHA1: ReadonlyMap<string, ScriptName> = new Map([
+  ...Object.entries(loadScripts()).map(([name, { sha1 }]) => [sha1, name as ScriptName] as const),
+  // The scripts that have changed since 0.12, because tidelock-redlock may be older than the explorer.
+  ['15f22b2336127384a006dc29fbc65c6e212632b4', 'check'],
+  ['b73e246fe975d4dd76aa693247e13410f9309d00', 'schedule'],
+]);
+
 const ENTER_SHA1 = createHash('sha1').update(enter).digest('hex');
 const TOUCH_SHA1 = createHash('sha1').update(touch).digest('hex');
 
@@ -55,7 +62,7 @@ export function runsLockScript(argv: readonly string[]): boolean {
 function findLockScript([command = '', script = '']: readonly string[]): ScriptName | undefined {
   if (!/^eval/i.test(command)) return undefined;
   const sha = /^evalsha/i.test(command) ? script : createHash('sha1').update(script, 'latin1').digest('hex');
-  return Object.entries(loadScripts()).find(([, { sha1 }]) => sha1 === sha)?.[0] as ScriptName | undefined;
+  return SCRIPT_BY_SHA1.get(sha);
 }
 
 export function findLockRole(argv: readonly string[]): LockRole | undefined {
@@ -79,9 +86,7 @@ export function recordLockReply(step: Step, reply: Reply): void {
 
 /** Removes the tag from the operands of a lock's or a fence's script. It would make equal calls look different. */
 export function withoutCallTag(sha: string, operands: readonly ByteString[]): readonly ByteString[] {
-  const isTagged =
-    operands.at(-1)?.startsWith(FENCE_TAG_PREFIX) ||
-    Object.values(loadScripts()).some(({ sha1 }) => sha1 === sha);
+  const isTagged = operands.at(-1)?.startsWith(FENCE_TAG_PREFIX) || SCRIPT_BY_SHA1.has(sha);
   return isTagged ? operands.slice(0, -1) : operands;
 }
 
@@ -101,12 +106,12 @@ export function withoutReplyTag(argv: readonly ByteString[], reply: Reply): Repl
 /** Returns undefined if the script isn't one of the locks'. */
 export function describeLockScript(sha: string, keys: readonly ByteString[]): string | undefined {
   if (sha === ENTER_SHA1) return `enter ${keys.map((key) => toText(key)).join(', ')}`;
-  const [name] = Object.entries(loadScripts()).find(([, { sha1 }]) => sha1 === sha) ?? [];
+  const name = SCRIPT_BY_SHA1.get(sha);
   if (name === undefined) return undefined;
   const resources = findLockedResources(keys.map((key) => toText(key)));
   return resources.length === 0
     ? `lock ${name}`
-    : `${OPERATION_BY_SCRIPT[name as ScriptName] ?? name} ${resources.join(', ')}`;
+    : `${OPERATION_BY_SCRIPT[name] ?? name} ${resources.join(', ')}`;
 }
 
 function findLockedResources(keys: readonly string[]): readonly string[] {
