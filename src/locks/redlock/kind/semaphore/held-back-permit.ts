@@ -13,64 +13,54 @@ type GrantTerms = Pick<ResolvedLockOptions, 'ttlMs' | 'minValidityMs' | 'label'>
 /** Nobody renews a permit that is held back, so it may only spend this share of its remaining time that way. */
 const MAX_HELD_BACK_SHARE = 0.25;
 
-/** One caller's permit, from its grant until the caller uses it. */
-export class HeldBackPermit {
-  readonly #member: GroupMember;
-  readonly #terms: GrantTerms;
-  /** The grants of all callers in the member's group. */
-  readonly #grants: Map<HeldBackPermit, RoundRunner>;
+interface HeldBackPermit {
+  readonly grant: RoundRunner;
+  readonly terms: GrantTerms;
+}
 
-  constructor(member: GroupMember, terms: GrantTerms, grants: Map<HeldBackPermit, RoundRunner>) {
-    this.#member = member;
-    this.#terms = terms;
-    this.#grants = grants;
-  }
+/** The permits that the callers of one group have won, but don't use yet. */
+export class HeldBackPermits {
+  readonly #permitByMember = new Map<GroupMember, HeldBackPermit>();
 
-  get grant(): RoundRunner | undefined {
-    return this.#grants.get(this);
+  findGrant(member: GroupMember): RoundRunner | undefined {
+    return this.#permitByMember.get(member)?.grant;
   }
 
   /** Offers a grant to the older callers. Returns how long the caller may wait for them. */
-  holdBack(grant: RoundRunner): number {
-    const { group } = this.#member;
-    this.#grants.set(this, grant);
-    group.admitWaiting();
-    group.leader?.wake();
-    const { budgetMs, tookMs, elapsedMs } = grant.ballot;
+  holdBack(member: GroupMember, permit: HeldBackPermit): number {
+    this.#permitByMember.set(member, permit);
+    member.group.admitWaiting();
+    member.group.leader?.wake();
+    const { budgetMs, tookMs, elapsedMs } = permit.grant.ballot;
     return tookMs + (budgetMs - tookMs) * MAX_HELD_BACK_SHARE - elapsedMs;
   }
 
   /** Returns the grant for the caller to use, unless it has become too old. No other caller can take it after this. */
-  claim(): RoundRunner | undefined {
-    const { grant } = this;
-    if (grant !== undefined && grant.ballot.elapsedMs >= grant.ballot.budgetMs) this.release();
-    return this.#grants.delete(this) ? grant : undefined;
+  claim(member: GroupMember): RoundRunner | undefined {
+    const grant = this.findGrant(member);
+    if (grant !== undefined && grant.ballot.elapsedMs >= grant.ballot.budgetMs) this.release(member);
+    return this.#permitByMember.delete(member) ? grant : undefined;
   }
 
-  release(): void {
-    this.grant?.decline();
-    this.#grants.delete(this);
+  release(member: GroupMember): void {
+    this.findGrant(member)?.decline();
+    this.#permitByMember.delete(member);
   }
 
   /**
    * Takes the permit of the youngest caller that has one, if that caller is younger, and returns its index. If their terms
    * differ, the permit is released instead, and this caller must ask for it.
    */
-  takeFromYounger(): number | undefined {
-    const youngest = this.#findYoungest();
-    const { grant } = youngest;
-    if (youngest === this || grant === undefined) return undefined;
-    if (haveSameTerms(this.#terms, youngest.#terms)) this.#grants.set(this, grant);
-    else grant.decline();
-    this.#grants.delete(youngest);
-    youngest.#member.stepBack();
-    return grant.claim.slot;
-  }
-
-  #findYoungest(): HeldBackPermit {
-    let youngest: HeldBackPermit = this;
-    for (const other of this.#grants.keys()) if (other.#member.rank > youngest.#member.rank) youngest = other;
-    return youngest;
+  takeFromYounger(member: GroupMember, terms: GrantTerms): number | undefined {
+    let youngest = member;
+    for (const other of this.#permitByMember.keys()) if (other.rank > youngest.rank) youngest = other;
+    const permit = this.#permitByMember.get(youngest);
+    if (youngest === member || permit === undefined) return undefined;
+    if (haveSameTerms(terms, permit.terms)) this.#permitByMember.set(member, permit);
+    else permit.grant.decline();
+    this.#permitByMember.delete(youngest);
+    youngest.stepBack();
+    return permit.grant.claim.slot;
   }
 }
 

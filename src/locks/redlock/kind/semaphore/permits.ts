@@ -8,11 +8,10 @@ import { isQuorum } from '../../core/quorum.ts';
 import { releaseRequest, scanRequest } from '../../core/request.ts';
 import { askAll } from '../../voting/ask-all.ts';
 import { flushRequests } from '../../voting/quorum-context.ts';
-import type { RoundRunner } from '../../voting/round-runner.ts';
 import type { Caller, SharedServices } from '../../wait/caller.ts';
 import { passOn } from '../../wait/pass-on.ts';
 import { MAX_POLL_INTERVAL_MS } from '../../wait/retry.ts';
-import type { HeldBackPermit } from './held-back-permit.ts';
+import { HeldBackPermits } from './held-back-permit.ts';
 import { parseScanReply } from './scan-reply.ts';
 
 /** In an outage, each attempt abandons a value, but only the first few can have reached the queue. */
@@ -26,8 +25,7 @@ export class Permits {
   nextFreeInMs = MAX_POLL_INTERVAL_MS;
   /** Whether the last scan found any free permit, although callers may have taken them all since. */
   hasFoundFree = true;
-  /** The permits that these callers have won, but don't use yet. */
-  readonly heldBack = new Map<HeldBackPermit, RoundRunner>();
+  readonly heldBack = new HeldBackPermits();
   readonly #services: SharedServices;
   readonly #resource: string;
   readonly #ttlMs: number;

@@ -20,7 +20,6 @@ import type { Caller } from '../../wait/caller.ts';
 import type { CallerGroup, GroupMember } from '../../wait/caller-group.ts';
 import { GroupKind } from '../group.ts';
 import type { SharedStates } from '../shared-state.ts';
-import { HeldBackPermit } from './held-back-permit.ts';
 import { PermitEntry, permitQueueOf } from './permit-entry.ts';
 import type { Permits } from './permits.ts';
 
@@ -38,7 +37,6 @@ const MAX_IMMEDIATE_RETRIES = 3;
 
 export class SemaphoreKind extends GroupKind {
   readonly #permits: Permits;
-  #heldBack: HeldBackPermit | undefined;
   #slot: number | undefined;
   /** The answers to a round that has just been lost. */
   #refusal: readonly Verdict[] | undefined;
@@ -55,9 +53,13 @@ export class SemaphoreKind extends GroupKind {
     this.#permits = permits;
   }
 
+  get #heldBackGrant(): RoundRunner | undefined {
+    return this.member && this.#permits.heldBack.findGrant(this.member);
+  }
+
   /** A caller that has taken a younger one's permit needn't ask. */
   override awaitTurn(): boolean | Promise<boolean> {
-    const mustAsk = (isAdmitted: boolean) => isAdmitted && this.#heldBack?.grant === undefined;
+    const mustAsk = (isAdmitted: boolean) => isAdmitted && this.#heldBackGrant === undefined;
     const turn = super.awaitTurn();
     return typeof turn === 'boolean' ? mustAsk(turn) : turn.then(mustAsk);
   }
@@ -69,7 +71,7 @@ export class SemaphoreKind extends GroupKind {
   override async awaitRetry(): Promise<boolean> {
     const refusal = this.#refusal;
     this.#refusal = undefined;
-    if (this.#heldBack?.grant !== undefined) return true;
+    if (this.#heldBackGrant !== undefined) return true;
     if (this.isOutOfTime) return false;
     // If all contenders scanned after a split vote, they would find the same permit at the same time, and split again.
     const { hasWonTieBreak, count } = this.caller.splitVotes;
@@ -81,17 +83,18 @@ export class SemaphoreKind extends GroupKind {
   }
 
   override takeHandedOverLock(): RoundRunner | undefined {
-    return this.#heldBack?.claim() ?? super.takeHandedOverLock();
+    return (this.member && this.#permits.heldBack.claim(this.member)) ?? super.takeHandedOverLock();
   }
 
   /** Holds the permit back for the older callers of the group. */
   async accept(won: RoundRunner): Promise<RoundRunner | undefined> {
     const { caller, member } = this;
-    const heldBack = this.#heldBack;
-    if (member === undefined || heldBack === undefined || member.isLeader) return won;
-    await this.waitInProcess(() => member.isLeader || heldBack.grant !== won, member, heldBack.holdBack(won));
+    const { heldBack } = this.#permits;
+    if (member === undefined || member.isLeader) return won;
+    const limitMs = heldBack.holdBack(member, { grant: won, terms: caller.options });
+    await this.waitInProcess(() => member.isLeader || this.#heldBackGrant !== won, member, limitMs);
     caller.cancellation.throwIfCancelled();
-    if (heldBack.grant === won && heldBack.claim() === won) return won;
+    if (this.#heldBackGrant === won && heldBack.claim(member) === won) return won;
     caller.forgetRound();
     if (caller.remainingWaitMs() <= 0) throw caller.createError(await this.findBlocker());
     return undefined;
@@ -115,7 +118,6 @@ export class SemaphoreKind extends GroupKind {
       // Without a permit to ask for, the leader guesses one, unless a scan is about to find some.
       return this.#takeYoungerPermit() || this.#takeFreePermit() || (isLeader && !permits.isScanning);
     });
-    this.#heldBack = new HeldBackPermit(member, this.caller.options, permits.heldBack);
     // The leader is woken when a younger caller wins a permit that it could take.
     member.onWake(this.waiter.wakeFlag.set);
     return member;
@@ -129,8 +131,8 @@ export class SemaphoreKind extends GroupKind {
   }
 
   protected override cleanUp(isAcquired: boolean): void {
-    this.#heldBack?.release();
     if (this.member === undefined) return;
+    this.#permits.heldBack.release(this.member);
     const { isLeader, group } = this.member;
     // Under overload, each leader may be cancelled before its first answer. The others must then look for permits themselves.
     const isCancelledLeader = isLeader && this.caller.cancellation.isCancelled;
@@ -220,7 +222,9 @@ export class SemaphoreKind extends GroupKind {
   }
 
   #takeYoungerPermit(): boolean {
-    return this.#choose(this.#heldBack?.takeFromYounger());
+    return this.#choose(
+      this.member && this.#permits.heldBack.takeFromYounger(this.member, this.caller.options),
+    );
   }
 
   #takeFreePermit(): boolean {
