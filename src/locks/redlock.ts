@@ -92,8 +92,8 @@ export class Redlock {
         ? instance
         : withClockCheck(instance, options.clock, clients.length),
     );
-    const create = () => new QuorumLocks(instances, world === undefined ? options : { ...options, world });
-    this.#locks = isCloudflareWorker() ? new PerCallLocks(create) : create();
+    const Locks = isCloudflareWorker() ? PerCallLocks : QuorumLocks;
+    this.#locks = new Locks(instances, world === undefined ? options : { ...options, world });
   }
 
   #run<T>(call: (locks: QuorumLocks) => T): T {

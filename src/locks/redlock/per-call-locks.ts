@@ -4,7 +4,10 @@
  * the Worker starts. Calls then compete through Redis, as those of different processes do.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { QuorumLocks } from './quorum-locks.ts';
+import type { Instance } from '../../client/instance.ts';
+import { type Quorum, quorumOf } from './core/quorum.ts';
+import type { RedlockOptions } from './option.ts';
+import { QuorumLocks } from './quorum-locks.ts';
 import type { CloseOptions } from './shutdown.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
 
@@ -15,11 +18,12 @@ import type { LockCounters } from './telemetry/event-reporter.ts';
 const MAX_REMEMBERED_CALLS = 256;
 
 export class PerCallLocks {
-  readonly #create: () => QuorumLocks;
+  readonly #instances: readonly Instance[];
+  readonly #options: RedlockOptions;
   /** A call inside a callback belongs to the same request, and may have to re-enter the callback's lock. */
   readonly #enclosing = new AsyncLocalStorage<QuorumLocks>();
-  /** Whether each call is still running. A finished call is remembered while it holds a lock. */
-  readonly #calls = new Map<QuorumLocks, boolean>();
+  /** A finished call is remembered while it holds a lock. */
+  readonly #calls = new Map<QuorumLocks, 'running' | 'finished'>();
   readonly #forgottenTotals = {
     rounds: 0,
     grants: 0,
@@ -32,16 +36,17 @@ export class PerCallLocks {
   /** Set once `close` has been called. */
   #closeOptions: CloseOptions | undefined;
 
-  constructor(create: () => QuorumLocks) {
-    this.#create = create;
+  constructor(instances: readonly Instance[], options: RedlockOptions) {
+    this.#instances = instances;
+    this.#options = options;
   }
 
-  get quorum(): QuorumLocks['quorum'] {
-    return this.#create().quorum;
+  get quorum(): Quorum {
+    return quorumOf(this.#instances.length, this.#options.tolerate, this.#options.quorum);
   }
 
   get instances(): readonly string[] {
-    return this.#create().instances;
+    return this.#instances.map(({ name }) => name);
   }
 
   get counters(): LockCounters {
@@ -54,13 +59,13 @@ export class PerCallLocks {
     const enclosing = this.#enclosing.getStore();
     if (enclosing !== undefined) return call(enclosing);
     this.#forgetFinishedCalls();
-    const locks = this.#create();
+    const locks = new QuorumLocks(this.#instances, this.#options);
     if (this.#closeOptions !== undefined) void locks.close(this.#closeOptions);
     const result = this.#enclosing.run(locks, call, locks);
-    this.#calls.set(locks, true);
+    this.#calls.set(locks, 'running');
     // An election isn't a promise, and runs until it is closed.
     if (!(result instanceof Promise)) return result;
-    return result.finally(() => this.#calls.has(locks) && this.#calls.set(locks, false)) as T;
+    return result.finally(() => this.#calls.has(locks) && this.#calls.set(locks, 'finished')) as T;
   }
 
   async close(options: CloseOptions): Promise<void> {
@@ -70,9 +75,9 @@ export class PerCallLocks {
   }
 
   #forgetFinishedCalls(): void {
-    for (const [locks, isRunning] of this.#calls) {
+    for (const [locks, state] of this.#calls) {
       const { counters } = locks;
-      if ((isRunning || counters.held > 0) && this.#calls.size < MAX_REMEMBERED_CALLS) continue;
+      if ((state === 'running' || counters.held > 0) && this.#calls.size < MAX_REMEMBERED_CALLS) continue;
       this.#calls.delete(locks);
       addTo(this.#forgottenTotals, { ...counters, held: 0 });
     }
