@@ -45,7 +45,9 @@ export function guardInstance(instance: Instance): Instance {
     probeServer: (world) => tryOrUndefined(() => instance.probeServer?.(world)),
     leaveReplica: (nowMs) => tryOrUndefined(() => instance.leaveReplica?.(nowMs)),
     dropSubscriptions: () => tryOrUndefined(() => instance.dropSubscriptions?.()),
+    // Only the restart check calls this, and fails if it throws. Hiding the error would make it decide without the disconnect.
     lastDisconnectAtMs: (world) => instance.lastDisconnectAtMs?.(world),
+    // These two only run while the locks are constructed. An error must reach the user then, or restarts could go unnoticed.
     onReconnect: (listener) => instance.onReconnect?.(listener),
     onClosed: (listener) => instance.onClosed?.(listener),
     close: async () => instance.close?.(),
