@@ -95,6 +95,9 @@ const EXPECTED: Readonly<Record<string, readonly RegExp[]>> = {
   '23-fault-property.ts': [
     /without a fence: 2 deposits, but a balance of 1, after these steps:\n( {2}.*\n){2,3}with a fence: no update is lost/,
   ],
+  '25-mixed-quorum.ts': [
+    /coordinator: holds the lock\nworker: the lock is taken\ncoordinator: has released the lock\nworker: holds the lock/,
+  ],
 };
 
 function runExample(name: string, env: Readonly<Record<string, string>> = {}) {
@@ -108,10 +111,9 @@ function runExample(name: string, env: Readonly<Record<string, string>> = {}) {
 
 describe('the examples', () => {
   it("each have an entry in this test's table of expected outputs", () => {
-    expect(readdirSync(`${ROOT}/examples`).filter((name) => name.endsWith('.ts'))).toEqual([
-      ...Object.keys(EXPECTED),
-      '24-service.ts',
-    ]);
+    expect(readdirSync(`${ROOT}/examples`).filter((name) => name.endsWith('.ts'))).toEqual(
+      [...Object.keys(EXPECTED), '24-service.ts'].sort(),
+    );
   });
 
   it('24-service.ts serves requests on its embedded server, also after SIGTERM in Kubernetes, and then exits', async () => {

@@ -41,7 +41,7 @@ export type EvaluateFunction = Instance['evaluate'];
  * - `@upstash/redis`
  * - any object with the `eval` and `evalsha` methods of ioredis
  * - an {@link EvaluateFunction} or an {@link Instance} of your own
- * - an `Engine` or the result of its `connect()`, for tests
+ * - an `Engine` or the result of its `connect()`. Other processes must connect to that same engine, and not open their own
  */
 export type LockClient =
   | Instance

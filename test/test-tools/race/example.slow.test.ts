@@ -270,6 +270,10 @@ const EXAMPLES: Readonly<Record<string, ExploreOptions>> = {
     ),
     finally: async (redis: Redis) => (await redis.hget('account', 'balance')) === '10',
   },
+  '25-mixed-quorum.ts': {
+    setup: warmUpLocks,
+    ...twice((redis) => new Redlock([redis]).tryUsing('report', () => redis.incr('reports'))),
+  },
 };
 
 it('has a race test for every file in examples/', () => {
