@@ -70,6 +70,7 @@ class Attempt<Entry, T> {
     } catch (error) {
       return this.#classifyFailure(error);
     } finally {
+      this.#log.end();
       supervision.finish();
     }
   }
@@ -100,12 +101,14 @@ class Attempt<Entry, T> {
     if (this.#log.isUncertain) return this.#reportUnknown('may have committed, or may still commit', error);
     const isInterrupted =
       this.#log.failure?.kind === 'refused' || listCauses(error).some((cause) => this.#isInterruption(cause));
-    if (!this.#log.hasCommitted)
-      return isInterrupted ? this.#retryUnlessStopped(error) : { kind: 'failure', error };
     // These errors tell the caller that nothing was written, so those of a nested call must not escape either.
-    if (isInterrupted || [StaleToken, LockLost, LockUnavailable].some((type) => error instanceof type))
+    const deniesWrites =
+      isInterrupted || [StaleToken, LockLost, LockUnavailable].some((type) => error instanceof type);
+    if (!deniesWrites) return { kind: 'failure', error };
+    if (this.#log.hasCommitted)
       return this.#reportUnknown("has committed, but the callback couldn't finish", error);
-    return { kind: 'failure', error };
+    this.#log.revoke(error);
+    return isInterrupted ? this.#retryUnlessStopped(error) : { kind: 'failure', error };
   }
 
   #isInterruption(error: unknown): boolean {

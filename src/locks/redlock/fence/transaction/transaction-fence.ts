@@ -28,7 +28,7 @@ import {
 } from './option.ts';
 import { PendingStatements } from './pending-statements.ts';
 import { type VerifiedSetup, verifySetup } from './setup-check.ts';
-import { TransactionLog } from './transaction-log.ts';
+import { type EntryOrigin, findCallerLogs, TransactionLog } from './transaction-log.ts';
 
 /** Your entry into a {@link TransactionFence}. It can run any number of transactions, until another holder enters. */
 export interface FenceEntry<Tx, TxOptions = never> {
@@ -122,12 +122,13 @@ export class TransactionFence<Tx, TxOptions = never> {
         'fence.using takes its options in one object, such as { ttlMs: 5_000, retries: 3 }',
       );
     const { retries, lockOptions } = parseCallOptions(args[0] as FencedCallOptions | undefined);
+    const callers = findCallerLogs();
     return locks[WITH_HOST]((host) =>
       runFencedCall(host, {
         retries,
         signal: lockOptions.signal,
         hold: (callback) => locks.using(resources, lockOptions, callback),
-        enter: (lock, log) => this.#enter(lock, log),
+        enter: (lock, owner) => this.#enter(lock, { owner, callers }),
         work,
       }),
     );
@@ -143,10 +144,10 @@ export class TransactionFence<Tx, TxOptions = never> {
    * @throws RangeError inside a MySQL transaction, or inside a transaction of this fence for the same name.
    */
   enter(lock: ExclusiveLock): Promise<FenceEntry<Tx, TxOptions>> {
-    return this.#enter(lock);
+    return this.#enter(lock, { callers: findCallerLogs() });
   }
 
-  async #enter(lock: ExclusiveLock, log?: TransactionLog): Promise<FenceEntry<Tx, TxOptions>> {
+  async #enter(lock: ExclusiveLock, origin: EntryOrigin): Promise<FenceEntry<Tx, TxOptions>> {
     const holder = toHolder(lock);
     this.#assertNotNested(holder);
     const { isSynchronous } = await this.#pending.run({ holder, resources: [] }, () => this.#checkUsage());
@@ -160,7 +161,7 @@ export class TransactionFence<Tx, TxOptions = never> {
         const run = () => transaction.run((body) => this.#transaction(body, options));
         return TransactionLog.record(
           () => openTransactions.run({ fence: this, holder, transaction }, run),
-          log,
+          origin,
         );
       },
     };

@@ -9,7 +9,20 @@ export interface FailedTransaction {
 
 export type TransactionResult<T> = { readonly kind: 'committed'; readonly value: T } | FailedTransaction;
 
+/** Where an entry was created. */
+export interface EntryOrigin {
+  /** The log of the `fence.using` that created it. */
+  readonly owner?: TransactionLog;
+  /** The logs of the callbacks around that call, or around `enter`. The entry can outlive them, as under `Promise.all`. */
+  readonly callers: readonly TransactionLog[];
+}
+
 const runningCallbacks = new Scopes<TransactionLog>();
+
+/** Returns the logs of the running callbacks that the caller is inside of. */
+export function findCallerLogs(): readonly TransactionLog[] {
+  return runningCallbacks.enclosing();
+}
 
 export class TransactionLog {
   readonly #assertMayStart: () => void;
@@ -17,14 +30,19 @@ export class TransactionLog {
   readonly #results = new Set<TransactionResult<unknown>['kind']>();
   #failure: FailedTransaction | undefined;
   #hasCallbackFinished = false;
+  #hasCallEnded = false;
+  #revocation: { readonly error: unknown } | undefined;
 
   constructor(assertMayStart: () => void) {
     this.#assertMayStart = assertMayStart;
   }
 
-  /** Runs a transaction, and records it for each callback that it is inside of. `owner` is the log of the call that created its entry. */
-  static async record<T>(start: () => Promise<TransactionResult<T>>, owner?: TransactionLog): Promise<T> {
-    const logs = new Set(runningCallbacks.enclosing());
+  /** Runs a transaction, and records it for each callback that it is inside of. */
+  static async record<T>(
+    start: () => Promise<TransactionResult<T>>,
+    { owner, callers }: EntryOrigin,
+  ): Promise<T> {
+    const logs = new Set([...findCallerLogs(), ...callers.filter((log) => !log.#isDetached)]);
     if (owner !== undefined) {
       if (owner.#hasCallbackFinished)
         throw new RangeError(
@@ -59,6 +77,20 @@ export class TransactionLog {
     return this.#failure;
   }
 
+  /** Whether the work that the callback has left running is now on its own. */
+  get #isDetached(): boolean {
+    return this.#hasCallEnded && this.#hasCallbackFinished && this.#revocation === undefined;
+  }
+
+  /** Refuses all further transactions, because `error` tells the caller that none will commit. */
+  revoke(error: unknown): void {
+    this.#revocation = { error };
+  }
+
+  end(): void {
+    this.#hasCallEnded = true;
+  }
+
   /** Runs the callback, and then waits for the transactions that it has left open. */
   async run<T>(callback: () => T | PromiseLike<T>): Promise<T> {
     try {
@@ -70,6 +102,7 @@ export class TransactionLog {
   }
 
   #admit(): void {
+    if (this.#revocation !== undefined) throw this.#revocation.error;
     try {
       this.#assertMayStart();
     } catch (error) {

@@ -232,6 +232,57 @@ describe('the outcome of fence.using', () => {
   });
 });
 
+describe.each<[string, (service: Service) => Work]>([
+  [
+    'a nested call',
+    ({ fence, locks, pause, write }) =>
+      () =>
+        fence.using(locks, 'b', (inner) => pause(3_000).then(() => inner.transaction(write))),
+  ],
+  [
+    'a nested call that is waiting for its lock',
+    ({ fence, locks, pause, write }) =>
+      () => {
+        void locks.using('b', () => pause(3_000));
+        return fence.using(locks, 'b', (inner) => inner.transaction(write));
+      },
+  ],
+  [
+    'a second entry',
+    ({ fence, pause, write }) =>
+      async (_, lock) => {
+        const second = await fence.enter(lock);
+        await pause(3_000);
+        await second.transaction(write);
+      },
+  ],
+])('%s, left running by its callback,', (_, branch) => {
+  it.each([
+    [0, { value: expect.any(LockLost), runs: 1, writes: 0 }],
+    [1, { value: 'done', runs: 2, writes: 1 }],
+  ])("can't commit after a loss, with %i retries", async (retries, expected) => {
+    const service = createService();
+    void service.pause(100).then(service.loseLock);
+    const result = await service.call({ retries }, async (entry, lock) => {
+      await Promise.all([branch(service)(entry, lock), service.pause(1_500).then(() => lock.ensureValid())]);
+      return 'done';
+    });
+    expect(result).toMatchObject(expected);
+  });
+
+  it.each([
+    ['returns', () => 'done'],
+    ['throws its own error', () => Promise.reject('done')],
+  ])('still commits if the callback %s', async (_, finish) => {
+    const service = createService();
+    const result = await service.call({ maxHoldMs: 1_000 }, (entry, lock) => {
+      void branch(service)(entry, lock);
+      return service.pause(100).then(finish);
+    });
+    expect(result).toMatchObject({ value: 'done', writes: 1 });
+  });
+});
+
 describe('retries', () => {
   it.each<[string, (service: Service) => Work]>([
     [
