@@ -118,12 +118,11 @@ describe.skipIf(!clusterAvailable)('a cluster of six nodes (needs redis-server a
   });
 
   it("doesn't pause again for a process that only notices CLUSTER FAILOVER after its pause", async () => {
-    const prefix = 'planned:';
     const masterOf = (name: string) => cluster.masterOf(slotOf(name));
     const old = await masterOf('known');
     const unused: string[] = [];
     for (const name of RESOURCES) if ((await masterOf(name)) === old) unused.push(name);
-    const running = [ioredis({ prefix }), await nodeRedis({ prefix })];
+    const running = [ioredis(), await nodeRedis()];
     for (const locks of running) await locks.using('known', () => {});
     const replication = () => old.call('INFO', 'replication');
     await until('the replica to follow', async () => (await replication()).includes('state=online'));
@@ -132,7 +131,7 @@ describe.skipIf(!clusterAvailable)('a cluster of six nodes (needs redis-server a
     await until('the failover to complete', async () =>
       (await replication()).includes('master_link_status:up'),
     );
-    await resumeLocks({ url: [`redis://127.0.0.1:${port}`], prefix, authWarning: false });
+    await resumeLocks({ url: [`redis://127.0.0.1:${port}`], prefix: 'lock:', authWarning: false });
     for (const [index, locks] of running.entries())
       expect(await locks.using(unused[index]!, { waitMs: 10_000 }, () => 'granted')).toBe('granted');
   });
