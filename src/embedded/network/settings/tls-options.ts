@@ -2,7 +2,7 @@
 import { constants } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ConnectionOptions, SecureContextOptions, TlsOptions } from 'node:tls';
+import tls, { type ConnectionOptions, type SecureContextOptions, type TlsOptions } from 'node:tls';
 import { bytes, toText } from '../../../base/bytes.ts';
 import { describeSystemError } from '../../../base/system-error.ts';
 import type { Config } from '../../core/parameter/config.ts';
@@ -66,7 +66,7 @@ function readContextOptions(config: Config, prefix: '' | 'client-'): SecureConte
  */
 function joinCiphers(suites: string, ciphers: string): SecureContextOptions {
   if (suites === '' && ciphers === '') return {};
-  const defaults = constants.defaultCipherList.split(':');
+  const defaults = tls.DEFAULT_CIPHERS.split(':');
   const isSuite = (name: string): boolean => /^!?TLS_/.test(name);
   const lists = [suites || defaults.filter(isSuite), ciphers || defaults.filter((name) => !isSuite(name))];
   return { ciphers: lists.flat().join(':') };
