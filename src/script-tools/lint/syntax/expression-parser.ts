@@ -72,9 +72,9 @@ export class ExpressionParser {
   readonly #scopes: Scopes;
   readonly #readBlock: () => Block;
   #remainingDepth = MAX_NESTING_DEPTH;
+  #functionCount = 0;
 
-  /** `readBlock` parses the statements of a function body. */ #functionCount = 0;
-
+  /** `readBlock` parses the statements of a function body. */
   constructor(tokens: TokenReader, scopes: Scopes, readBlock: () => Block) {
     this.#tokens = tokens;
     this.#scopes = scopes;
