@@ -15,7 +15,8 @@ local key, period_ms, next_ms = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2])
 local now, tolerance_ms = now_ms(), period_ms / 4
 local due_ms = tonumber(redis.call('GET', key)) or 0
 -- The key expires one period after it is due. While the period is being changed, the shorter one limits how early a call may be.
-local stored_period_ms = math.max(0, now + redis.call('PTTL', key) - due_ms)
+local ttl_ms = redis.call('PTTL', key)
+local stored_period_ms = ttl_ms < 0 and period_ms or math.max(0, now + ttl_ms - due_ms)
 
 local function store(ms)
   redis.call('SET', key, string.format('%.0f', ms), 'PX', string.format('%.0f', math.max(1, ms + period_ms - now)))

@@ -44,6 +44,14 @@ describe.each([1, 3])('on %i servers', (count) => {
     expect(await runsAt([12_000, 48_000, 132_000])).toEqual([12_000, 48_000, 132_000]);
   });
 
+  it('runOnce accepts a slightly early call if the schedule was copied without its TTL', async () => {
+    const { trueClock, nodes, pod } = serviceFixture(count);
+    await pod().runOnce('report', MINUTE, () => {});
+    for (const { engine } of nodes) expect(engine.call('PERSIST', 'lock:due:{report}')).toBe(1);
+    trueClock.advance(40_000);
+    expect(await pod().runOnce('report', MINUTE, () => {})).toMatchObject({ ran: true });
+  });
+
   it('runOnce with a shorter periodMs than before runs the job after one new period, not after the old one', async () => {
     const { trueClock, pod } = serviceFixture(count);
     const locks = pod();
