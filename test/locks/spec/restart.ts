@@ -375,7 +375,7 @@ function remember(server: Server, now: Observation, knowsSyncing: boolean): stri
 
 /** Makes a replaced master refuse new locks, unless its record is the new master's. */
 export function retire({ record, nowMs }: Server, overlapMs: number, newSince: number): Reply {
-  if (record.high === undefined || record.since === newSince) return ['unchanged'];
+  if (overlapMs === 0 || record.high === undefined || record.since === newSince) return ['unchanged'];
   if ((record.until ?? 0) >= nowMs + overlapMs) return ['unchanged'];
   record.until = nowMs + overlapMs;
   return ['retired'];

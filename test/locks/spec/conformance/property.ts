@@ -95,7 +95,7 @@ class Walk {
     if (draw.chance(0.2)) session.host = { ...session.host, listeners: draw.listeners() };
     if (kind === 'check') await session.check(client, drawKnowledge(draw, session.host));
     else if (kind === 'retire')
-      await session.retire(client, draw.pick([300, 15_000]), draw.near([session.state.record.since ?? 0]));
+      await session.retire(client, draw.pick([0, 300, 15_000]), draw.near([session.state.record.since ?? 0]));
     else if (kind === 'time') this.#pass(draw.waitMs());
     else if (kind === 'restart' || kind === 'reload') this.#restart(draw, kind === 'reload');
     else if (kind === 'failback') session.host = { ...draw.process(session.host), id: session.host.id };
