@@ -56,7 +56,7 @@ export interface Exploration {
    * `false` if only the sweep was finished, which passes without a warning.
    */
   readonly isComplete: boolean;
-  /** Whether the search is complete, or has finished the sweep for `lost lock` with nothing to warn about. */
+  /** Whether the search is complete, or has finished the sweep for `lost lock` and set nothing else aside. */
   readonly isConclusive: boolean;
   /**
    * The number of preemptions up to which races on shared variables were checked, or `Infinity` if all orders were. It is

@@ -7,7 +7,9 @@
  * Some differences are harmless in one application and a race in another. They are excused by a guess, which keeps the
  * test from failing, but makes the search incomplete.
  */
-import { isPossibleWrite } from '../runtime/actor.ts';
+
+import { isPossibleWrite, nameOfWrite } from '../runtime/actor.ts';
+import { isFault } from '../schedule/move.ts';
 import { compareEffects, type Difference, hasTtl } from './difference.ts';
 import { removePossibleMarks } from './fencing-tokens.ts';
 import { maskJobIds, type Outcome } from './outcome.ts';
@@ -16,7 +18,7 @@ import { maskDelayedTimestamps } from './timestamps.ts';
 export type ToleratedDifference =
   /** A caller's `null`, `false` or error may mean that it was refused. */
   | { readonly kind: 'refusal'; readonly caller: number }
-  /** It may be fine that a lost lock makes every call fail. */
+  /** It may be fine that every call fails. */
   | { readonly kind: 'no work'; readonly caller: number }
   /** A caller that has written and then failed may have undone its work, or overwritten an equal change. */
   | { readonly kind: 'same change' }
@@ -129,6 +131,19 @@ export class SerialOutcomes {
     return this.compareEffectsWithEach(actual).some(({ length }) => length === 0);
   }
 
+  /** Names the uncertain calls that an outcome repeats more often than any serial execution does. */
+  listRepeatedCalls(actual: Outcome): readonly string[] {
+    const repeated = actual.writes.filter(({ kind, text }) => {
+      const count = ({ writes }: Outcome) => writes.filter((each) => each.text === text).length;
+      return (
+        kind === 'uncertain call' &&
+        count(actual) > 1 &&
+        this.#outcomes.every((each) => count(each) < count(actual))
+      );
+    });
+    return repeated.map(nameOfWrite);
+  }
+
   /** Returns the result that a caller has when no other one has run. */
   findResultAlone(caller: number): string | undefined {
     const twin = this.#interchangeableCallers.find((group) => group.includes(caller))?.[0] ?? caller;
@@ -171,7 +186,8 @@ export class SerialOutcomes {
 
   #mayHideLostUpdate({ staleWriter }: Outcome, serial: Outcome): boolean {
     if (staleWriter === undefined || serial.results[staleWriter] !== undefined) return false;
-    const hasSameEffects = (other: Outcome) => compareEffects(...maskDelayedTimestamps(other, serial)).length === 0;
+    const hasSameEffects = (other: Outcome) =>
+      compareEffects(...maskDelayedTimestamps(other, serial)).length === 0;
     return this.#outcomes.some((each) => each.results[staleWriter] !== undefined && hasSameEffects(each));
   }
 
@@ -221,7 +237,8 @@ export class SerialOutcomes {
         guesses.push(...closest.details);
       } else if (!this.#isRefusal(actual, caller, group[0]!)) return undefined;
       else if (actual.refusalKinds[caller] === 'guessed') guesses.push({ kind: 'refusal', caller });
-      else if (actual.refusalKinds[caller] === 'disturbed' && countCalls(serial) === 0) guesses.push({ kind: 'no work', caller });
+      else if (countCalls(serial) === 0 && needsAnotherSuccess(actual, caller))
+        guesses.push({ kind: 'no work', caller });
     }
     return unmatched.size <= unknownResults ? guesses : undefined;
   }
@@ -268,6 +285,16 @@ export class SerialOutcomes {
     if ((hasExpired && hasTtl(expected)) || this.#isCacheKey?.(key)) return 'certain';
     return hasTtl(expected) && this.#isCacheKey === undefined ? 'guess' : undefined;
   }
+}
+
+/**
+ * Whether a failure is only harmless if another call has done the work. It is expected that the holder loses its lock after it
+ * has locked a rival out. But callers that all lock each other out have deadlocked.
+ */
+function needsAnotherSuccess({ refusalKinds, moves }: Outcome, caller: number): boolean {
+  return (
+    refusalKinds[caller] === 'disturbed' || (refusalKinds[caller] === 'locked out' && !moves.some(isFault))
+  );
 }
 
 function compareResultDetails(

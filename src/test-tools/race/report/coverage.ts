@@ -4,7 +4,7 @@ import { callerLetter } from '../runtime/actor.ts';
 import type { Budget } from '../search/budget.ts';
 import { type SearchCoverage, SHARED_MEMORY_PREEMPTION_BOUND } from '../search/explorer.ts';
 import type { Runner } from '../search/runner.ts';
-import { asksForFullSearch, isFinished, type SweepCoverage } from '../search/sweep.ts';
+import { asksForFullSearch, type SweepCoverage } from '../search/sweep.ts';
 import { describeCollision, describeDoubt } from './tolerated-difference.ts';
 
 const MAX_NAMES_SHOWN = 5;
@@ -93,9 +93,11 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
     coverage.preemptionBound === Number.POSITIVE_INFINITY
       ? describeSharedMemoryCaveat(runner, coverage)
       : describeBudgetCaveat(runner, coverage);
-  const warnings = [unshared, runner.restoreSetupData && REUSED_SETUP_WARNING].filter(
-    (each) => each !== undefined,
-  );
+  const warnings = [
+    unshared,
+    runner.restoreSetupData && REUSED_SETUP_WARNING,
+    describeRepeatedCalls(runner),
+  ].filter((each) => each !== undefined);
   if (budgetGap === undefined) return { incompleteReasons: [...lockGap, ...blindSpots], warnings };
   if (coverage.sweep && isSweepEnough(runner, coverage))
     return {
@@ -106,15 +108,23 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
   return { incompleteReasons: [...lockGap, budgetGap, ...blindSpots], warnings };
 }
 
+function describeRepeatedCalls({ repeatedCalls }: Runner): string | undefined {
+  if (repeatedCalls.size === 0) return undefined;
+  return (
+    `a lost lock can repeat ${formatTruncatedList([...repeatedCalls])}. Synchronous and capitalised methods don't fail a test, because they may only log. ` +
+    'If the call matters, count it in `finally`, or let your mock return a promise. Otherwise take it out of `steps`'
+  );
+}
+
 function isSweepEnough(runner: Runner, { sweep, preemptionBound }: SearchCoverage): boolean {
   if (
-    !isFinished(sweep) ||
+    !sweep?.isFinished ||
     asksForFullSearch(runner) ||
     runner.sandbox.runtime.locks.coverage !== 'taken over'
   )
     return false;
   // Different callers also need the search that follows, so a timeout must not cut that short unnoticed.
-  return sweep?.areCallersAlike || preemptionBound >= TAKEOVER_PREEMPTIONS || !runner.budget.hasTimedOut;
+  return sweep.areCallersAlike || preemptionBound >= TAKEOVER_PREEMPTIONS || !runner.budget.hasTimedOut;
 }
 
 function describeSweep({ lockNames, stepCount }: SweepCoverage): string {
@@ -141,7 +151,7 @@ function stoppedBeforeTakeover(
   const { coverage, lockingCallers } = sandbox.runtime.locks;
   const isPossible =
     scenario.faults.includes('lost lock') && scenario.callers.length > 1 && lockingCallers.size > 0;
-  return isPossible && coverage !== 'taken over' && !isFinished(sweep) && preemptionBound < 1;
+  return isPossible && coverage !== 'taken over' && !sweep?.isFinished && preemptionBound < 1;
 }
 
 function explainNothingChecked(runner: Runner, coverage: SearchCoverage): string | undefined {
@@ -197,7 +207,7 @@ function describeBudgetCaveat(
   { preemptionBound, pairPreemptionBound = -1, randomScheduleCount, sweep }: SearchCoverage,
 ): string {
   const { budget, scenario } = runner;
-  if (sweep !== undefined && !isFinished(sweep))
+  if (sweep !== undefined && sweep.passedCount < sweep.plannedCount)
     return `the budget ran out after ${sweep.passedCount} of the ${sweep.plannedCount} schedules that take the lock away at each step, so even a simple bug may remain. Raise ${describeExhaustedLimit(budget)}`;
   const upTo = (count: number) =>
     count === Number.POSITIVE_INFINITY

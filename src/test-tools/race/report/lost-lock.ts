@@ -36,10 +36,15 @@ export function describeLostLock(run: Run, mapper: SourceMapper): string | undef
   const differences =
     problem?.kind === 'not serializable' ? problem.serialOutcomes.match(problem.outcome)?.differences : [];
   const harmful = writes.filter((step) => differences?.some((each) => contributesTo(step, each)));
-  const last = (harmful.length > 0 ? harmful : writes).findLast((step) => later.includes(step));
+  const last = (harmful.length > 0 || unlocked.length + retried.length === 0 ? harmful : writes).findLast(
+    (step) => later.includes(step),
+  );
   return [
     `Caller ${loser} lost its lock on ${loss.resources.join(', ')}${own[0] ? ` before ${locate(own[0])}` : ''}` +
       `${takeover ? `, and caller ${callerLetter(takeover.actor.index)} acquired it` : ''}.`,
+    loss.isRecognised &&
+      loss.resources.length > 1 &&
+      "If one of those keys isn't a lock, list it in `ignore`.",
     ...earlier.map((step) => `Caller ${loser} had already written at ${show(step)}`),
     ...unlocked.map((step) => `Without the lock, caller ${loser} wrote at ${show(step)}`),
     last &&
@@ -68,17 +73,20 @@ export function adviseOnIgnoring(run: Run): string | undefined {
   const isUnprotected = (each: Difference) =>
     each.kind !== 'write' && !locked.some((step) => contributesTo(step, each));
   const others = serialOutcomes.compareEffectsWithEach(outcome);
-  const isReordered = (one: Difference) =>
+  const hasSerialValue = (one: Difference) =>
     one.kind === 'key' &&
     others.some((differences) => differences.every((each) => subjectOf(each) !== subjectOf(one)));
   for (const { serialOutcome, differences } of serialOutcomes.compareWithEach(outcome)) {
     const omitsCall = outcome.results.some(
       (result, at) => result !== undefined && serialOutcome.results[at] === undefined,
     );
-    if (differences.length === 0 || !differences.every(omitsCall ? isUnprotected : isReordered)) continue;
+    const isPartial = !serialOutcomes.hasSameEffects(outcome);
+    const mayBeHarmless = (each: Difference) =>
+      omitsCall ? isUnprotected(each) || (isPartial && hasSerialValue(each)) : hasSerialValue(each);
+    if (differences.length === 0 || !differences.every(mayBeHarmless)) continue;
     const patterns = [...new Set(differences.map(toPattern))];
     const advice = omitsCall
-      ? `The call that failed has only changed ${formatList(patterns)}, outside its lock. That is a bug if it matters, as with a paid quota.\nIf it's harmless, as with a rate limiter or a log`
+      ? `The call that failed has only changed ${formatList(patterns)}. That is a bug if it is a paid quota, or half of the call's work.\nIf it's harmless, as with a rate limiter, a log or a fence's counter`
       : `The calls seem to have run in one order in ${formatList(patterns)}, and in another order elsewhere. That is a bug if the two must agree.\nIf it's harmless, as with the numbers of queued jobs`;
     return `${advice}, add this option:\n\n  ignore: [${patterns.map(quote).join(', ')}],`;
   }

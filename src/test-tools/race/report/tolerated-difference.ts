@@ -75,10 +75,15 @@ function explainDoubt({
   const option = `\`refused: (result) => ${writeFailureTest(run, guess.caller)}\``;
   if (guess.kind === 'no work')
     return [
-      `nobody did the work after a lost lock, because ${name} failed too, although it had the lock`,
+      outcome.refusalKinds[guess.caller] === 'locked out'
+        ? 'nobody did the work, because the callers locked each other out, as when they take two locks in opposite orders'
+        : `nobody did the work after a lost lock, because ${name} failed too, although it had the lock`,
       `a retry would succeed. In that case, add ${option}`,
     ];
-  return [describeResults(outcome, serialOutcomes), `${name} has noticed the conflict and done nothing. In that case, add ${option}`];
+  return [
+    describeResults(outcome, serialOutcomes),
+    `${name} has noticed the conflict and done nothing. In that case, add ${option}`,
+  ];
 }
 
 /** Prefers an error's code to its message, which may contain IDs or a whole query. */
@@ -106,4 +111,3 @@ function explainToleratedEffect(difference: Difference, { writes }: Outcome): st
     ? `that does no harm, as with a logger. In that case, take \`${findOwner(write)}\` out of \`steps\``
     : `that does no harm. In that case, ${USE_FINALLY_ADVICE}`;
 }
-

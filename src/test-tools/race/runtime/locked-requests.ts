@@ -3,16 +3,16 @@
  * default check wouldn't see one being repeated. Sockets don't show them all, because nock and MSW open none.
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import http, { type ClientRequest } from 'node:http';
+import http from 'node:http';
 import https from 'node:https';
 import type { Patches } from '../../intercept/base/patches.ts';
 import type { RaceRuntime } from './race-runtime.ts';
 
-/** Reports the requests of undici, and so those of a client that saved `fetch` before the exploration. */
-const UNDICI_CHANNEL = 'undici:request:create';
+/** These report the requests of a client that saved `fetch` or `http.request` before the exploration. */
+const CHANNELS = ['undici:request:create', 'http.client.request.created', 'http.client.request.start'];
 const FETCH_ADVICE = 'Add `steps: { fetch }`';
 const CLIENT_ADVICE =
-  'List the object whose method sends it, as in `steps: { payments }` or `steps: { axios }`';
+  'List the object whose method sends it, such as your service or axios instance: `steps: { payments }`';
 
 export function watchLockedRequests(runtime: RaceRuntime, patches: Patches): void {
   let hasReported = false;
@@ -30,21 +30,28 @@ export function watchLockedRequests(runtime: RaceRuntime, patches: Patches): voi
     report(init?.method ?? input?.method ?? 'GET', input?.url ?? String(input), FETCH_ADVICE);
     return original.apply(self, args);
   });
+  const reportRequest = (request: unknown) => {
+    // A mock may return anything.
+    const {
+      method = 'GET',
+      host = '',
+      origin = host,
+      path = '/',
+    }: Partial<Record<string, string>> = Object(request);
+    report(method, origin + path, CLIENT_ADVICE);
+  };
   for (const module of [http, https])
     for (const name of ['request', 'get'])
       patches.intercept(module, name, (original, self, args) => {
         const request = original.apply(self, args);
-        // A mock may return anything.
-        const { method = 'GET', host = '', path = '/' }: Partial<ClientRequest> = Object(request);
-        report(method, host + path, CLIENT_ADVICE);
+        reportRequest(request);
         return request;
       });
-  const onUndiciRequest = (message: unknown) => {
-    const { request } = message as { request: Record<'method' | 'origin' | 'path', string> };
-    report(request.method, request.origin + request.path, CLIENT_ADVICE);
-  };
-  subscribe(UNDICI_CHANNEL, onUndiciRequest);
-  patches.onUndo(() => unsubscribe(UNDICI_CHANNEL, onUndiciRequest));
+  const onMessage = (message: unknown) => reportRequest(Object(message).request);
+  for (const channel of CHANNELS) {
+    subscribe(channel, onMessage);
+    patches.onUndo(() => unsubscribe(channel, onMessage));
+  }
 }
 
 /** Removes the credentials and the query, because the warning ends up in CI's log. */

@@ -51,6 +51,8 @@ export interface ExecutionModel {
   readonly mayReorderSharedConnection: boolean;
   /** If set, the callers get other random numbers, but sleep for these times, which they had in an earlier run. */
   readonly reseedWithDelaysMs?: readonly (readonly number[])[];
+  /** Whether the test's faults are left out. */
+  readonly isFaultFree?: boolean;
   /** Whether latency advances the clock, instead of shortening sleeps (see latency.ts). */
   readonly hasRealLatency?: boolean;
   /** How far the wall clocks move before each call but the first. */
@@ -248,7 +250,7 @@ export class Execution {
 
   /** Whether this fault can still be injected. A schedule has at most one. */
   #allowsFault(fault: Fault): boolean {
-    return !this.#hasFault && this.#options.faults.includes(fault);
+    return !this.#hasFault && !this.#model.isFaultFree && this.#options.faults.includes(fault);
   }
 
   #listFaultMoves(): readonly Move[] {

@@ -46,7 +46,7 @@ export class KeyLocks {
 
   /** Beside a tidelock lock, such a key is the application's second line of defence, so it isn't taken away. */
   get isActive(): boolean {
-    return this.#runtime.locks.canBeLost && !this.#lockSteps.hasSeenCalls;
+    return this.#runtime.locks.canBeLost && !this.#lockSteps.isUsedByCallers;
   }
 
   get hasFoundLock(): boolean {

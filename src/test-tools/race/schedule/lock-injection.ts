@@ -17,6 +17,8 @@ export type LossMove = Extract<Move, { kind: 'lost lock' }>;
 /** A loss, as a report shows it. */
 export interface LossEvent extends LossMove {
   readonly resources: readonly string[];
+  /** Whether the locks are keys that only behave like locks. */
+  readonly isRecognised: boolean;
   /** The keys that stored the locks, named as in a footprint. */
   readonly keys: readonly string[];
 }
@@ -47,6 +49,7 @@ export function takeLocks({ runtime, lockSteps }: Sandbox, move: LossMove, footp
   }
   return {
     ...move,
+    isRecognised: grants[0]?.kind === 'key',
     resources: grants.flatMap(({ lock }) => lock.resources),
     keys: grants.flatMap(({ keys }) => keys),
   };

@@ -21,7 +21,7 @@ import { oncePerProcess } from '../../intercept/base/realm.ts';
 import { type KeyLocation, type RedisServer, resourceName } from '../redis/server.ts';
 import { type Actor, Step } from '../runtime/actor.ts';
 import { patchRealWorld } from '../runtime/globals.ts';
-import { excludes, type ClientGrant } from '../runtime/granted-locks.ts';
+import { type ClientGrant, excludes } from '../runtime/granted-locks.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 
 interface Waiter {
@@ -52,6 +52,8 @@ function publishObserver(patches: Patches, observer: Observer): void {
 
 export class LockSteps {
   hasSeenCalls = false;
+  /** Like `hasSeenCalls`, but without those of `setup` and `finally`. */
+  isUsedByCallers = false;
   readonly #runtime: RaceRuntime;
   readonly #server: RedisServer;
   readonly #waiters = new Set<Waiter>();
@@ -77,10 +79,12 @@ export class LockSteps {
           patchRealWorld(runtime, world, patches, realWorld);
         }
         this.hasSeenCalls = true;
+        this.isUsedByCallers ||= runtime.context.actor.role !== 'hook';
         return this.#observeCall();
       },
       runOutsideSchedule: (work) => runtime.runOutsideSchedule(work),
-      hasRemovedLock: (value) => locks.losses.some(({ kind, lock }) => kind === 'client' && lock.value === value),
+      hasRemovedLock: (value) =>
+        locks.losses.some(({ kind, lock }) => kind === 'client' && lock.value === value),
       onFenceColumn: (column) => runtime.learnFenceColumn(column.replace(/^["`[]|["`\]]$/g, '')),
       onEngineScript: () => {
         locks.usesOwnEngine ||=
@@ -152,7 +156,13 @@ export class LockSteps {
     const locations = locks.areAtomic
       ? this.#server.keysWithTtl.filter((each) => this.#stores(each, lock))
       : [];
-    const grant: ClientGrant = { kind: 'client', actor, lock, request, keys: locations.map(resourceName).sort() };
+    const grant: ClientGrant = {
+      kind: 'client',
+      actor,
+      lock,
+      request,
+      keys: locations.map(resourceName).sort(),
+    };
     this.#locationsByGrant.set(grant, locations);
     locks.recordGrant(grant);
     highestTokens.set(startMs, Math.max(lock.token, highestTokens.get(startMs) ?? 0));
@@ -218,14 +228,15 @@ export class LockSteps {
     locks.protocol = protocol;
     // A grant disables the acquisitions of other callers, whichever keys they would touch.
     step.footprint.conflictsWithAll = true;
-    for (const { kind, actor, lock } of locks.held) if (kind === 'client' && actor.hasCrashed) lock.leaveLocalQueue();
+    for (const { kind, actor, lock } of locks.held)
+      if (kind === 'client' && actor.hasCrashed) lock.leaveLocalQueue();
     try {
       const lock = await acquire();
       step.describeReply = () => 'granted';
       return lock;
     } catch (error) {
       step.describeReply = () => 'refused';
-locks.lockedOutActors.add(step.actor);
+      locks.lockedOutActors.add(step.actor);
       throw error;
     } finally {
       protocol.hasReturned = true;

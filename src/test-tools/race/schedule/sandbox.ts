@@ -16,6 +16,7 @@ import { CLIENT_LIBRARIES } from '../../intercept/redis/libraries.ts';
 import { type DatabaseOptions, Databases } from '../database/databases.ts';
 import { QueryScheduler } from '../database/query-scheduler.ts';
 import { type HostOptions, RedisHost } from '../redis/host.ts';
+import { resourceName } from '../redis/server.ts';
 import { SharedClients } from '../redis/shared-clients.ts';
 import { patchUpstash } from '../redis/upstash.ts';
 import { Actor, type CallOutcome, Step } from '../runtime/actor.ts';
@@ -89,7 +90,10 @@ export class Sandbox {
     this.ignored = options.ignored;
     runtime.locks.canBeLost = options.losesLocks;
     if (options.losesLocks)
-      this.host.server.onKeyAccesses = (accesses) => this.keyLocks.recordRequest(accesses);
+      this.host.server.onKeyAccesses = (accesses) =>
+        this.keyLocks.recordRequest(
+          accesses.filter(({ location }) => !this.ignored.ignoresKey(resourceName(location))),
+        );
     this.#clients = new SharedClients(this.host);
     this.#clientHooks = new LibraryHooks(CLIENT_LIBRARIES, this.#clients, patches);
     this.stepInstrumenter = new StepInstrumenter(runtime, patches);

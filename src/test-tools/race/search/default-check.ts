@@ -41,6 +41,9 @@ export class DefaultCheck {
   async check(run: Run): Promise<Run> {
     const runner = this.#runner;
     let verdict = await this.#compare(run);
+    if (run.outcome?.uncertainCallers.length && losesLock(run.moves))
+      for (const name of this.#source.serialOutcomes.listRepeatedCalls(run.outcome))
+        runner.repeatedCalls.add(name);
     if (verdict !== undefined && hasInstantLatency(verdict.run)) {
       const real = await runner.repeatWithRealLatency(run);
       const second = real.problem === undefined ? await this.#compare(real) : { run: real };

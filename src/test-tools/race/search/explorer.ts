@@ -304,7 +304,13 @@ export class Explorer {
     const serialFailure = pairFailure ?? (await search.explore(0, SYSTEMATIC_BUDGET_FRACTION));
     if (serialFailure !== undefined) return serialFailure;
     if (search.preemptionBound >= 0) this.#checkCallerFailures();
-    const swept = await runner.budget.withRefund(() => sweep(runner, (run) => this.#checkRun(run)));
+    const swept = await runner.budget.withRefund(() =>
+      sweep(
+        runner,
+        (run) => this.#checkRun(run),
+        this.#getOrCreateSearch({ ...allCallersScope, isFaultFree: true }),
+      ),
+    );
     if (swept !== undefined && 'moves' in swept) return this.#removeContextSwitches(swept);
     if (swept !== undefined) this.#includeTrailingWork();
     const result =

@@ -128,6 +128,8 @@ export class Runner {
   readonly callerFailures = new CallerFailures();
   /** The names of the operations that each caller sends at its start if it is the first to start. */
   readonly initialOperationsWhenFirst = new Map<number, readonly string[]>();
+  /** The synchronous or capitalised methods in `steps` that a lost lock has made run too often. */
+  readonly repeatedCalls = new Set<string>();
   doubts = new Doubts<Run>();
   /** Whether a caller has changed anything, in any schedule. */
   hasWritten = false;

@@ -4,7 +4,9 @@
  * The context-bounded search needs two preemptions to expose a misplaced fence, and so a quadratic number of schedules. The sweep
  * finds nearly all such bugs in a linear number, but proves nothing about other schedules.
  */
+
 import { callerOfMove, isPlainStep, type Move, pickDefaultMove } from '../schedule/move.ts';
+import type { ContextBoundedSearch } from './context-bounding.ts';
 import { InterleavingCounter } from './interleaving-counter.ts';
 import { followPlan, type Run, type Runner, type Strategy } from './runner.ts';
 
@@ -15,7 +17,11 @@ const SIMPLE_ORDERS_PER_STEP = 4;
 /** The search of shared variables varies each of those orders further. This is below the number for any section that we measured. */
 const SCHEDULES_PER_SIMPLE_ORDER = 20;
 
+/** The search without a loss covers one preemption, and then tries this many schedules with two. */
+const MAX_DEEPER_FAULT_FREE_RUNS = 50;
+
 export interface SweepCoverage {
+  readonly isFinished: boolean;
   readonly passedCount: number;
   readonly plannedCount: number;
   /** The number of points at which the longer critical section can lose its lock. */
@@ -40,6 +46,7 @@ type Prefix = readonly Move[];
 export async function sweep(
   runner: Runner,
   check: (run: Run) => Promise<Run>,
+  faultFreeSearch: ContextBoundedSearch,
 ): Promise<Run | SweepCoverage | undefined> {
   const { scenario, budget, allCallersScope, sandbox } = runner;
   const hasTwoCallers = scenario.callers.length === 2 && allCallersScope.callers.length === 2;
@@ -62,8 +69,14 @@ export async function sweep(
     else if (run.problem !== undefined) return run;
     counter.add(run);
   }
+  // A section can also fail without a loss: in the steps around it, or by taking two locks in opposite orders.
+  const failure =
+    wrongResult ??
+    (await faultFreeSearch.explore(1, 1)) ??
+    (await faultFreeSearch.explore(2, 1, MAX_DEEPER_FAULT_FREE_RUNS));
   return (
-    wrongResult ?? {
+    failure ?? {
+      isFinished: passedCount === plans.length && faultFreeSearch.preemptionBound >= 1,
       passedCount,
       plannedCount: plans.length,
       stepCount: Math.max(listLosses(a, 0).length, listLosses(b, 1).length),
@@ -72,10 +85,6 @@ export async function sweep(
       interleavingCount: counter.count(),
     }
   );
-}
-
-export function isFinished(coverage: SweepCoverage | undefined): boolean {
-  return coverage !== undefined && coverage.passedCount === coverage.plannedCount;
 }
 
 /** Whether the options ask for more than a sweep checks. */
@@ -90,7 +99,7 @@ export function asksForFullSearch({ budget, scenario }: Runner): boolean {
 /** Whether to stop after the sweep, because a complete search couldn't finish. The estimate must stay low, so that one which can, does. */
 export function endsSearch(runner: Runner, coverage: SweepCoverage): boolean {
   const { stepCount, interleavingCount, areCallersAlike } = coverage;
-  if (!isFinished(coverage) || !areCallersAlike || asksForFullSearch(runner)) return false;
+  if (!coverage.isFinished || !areCallersAlike || asksForFullSearch(runner)) return false;
   if (runner.sandbox.keyLocks.hasFoundLock && stepCount > MAX_SHORT_SECTION_STEPS) return true;
   const share = runner.scenario.firstIdenticalCallerIndexes[1] === 0 ? 0.5 : 1;
   const simpleOrders = runner.sharesMemory

@@ -31,7 +31,8 @@ const LOCKERS: Readonly<Record<string, Locker>> = {
     await redis.pexpire(key, 5_000);
     await work().finally(() => redis.del(key));
   },
-  'SET NX that returns null': async (redis, work, key) => (await redis.set(key, 'held', 'NX')) && work().finally(() => redis.del(key)),
+  'SET NX that returns null': async (redis, work, key) =>
+    (await redis.set(key, 'held', 'NX')) && work().finally(() => redis.del(key)),
   'redlock 5': (redis, work, key) => new Redlock5([redis]).using([key], 5_000, work),
   'redlock 4': async (redis, work, key) => {
     const lock = await new Redlock4([redis]).lock(key, 5_000);
@@ -42,7 +43,8 @@ const LOCKERS: Readonly<Record<string, Locker>> = {
 };
 
 async function expectReplayableRace(options: ExploreOptions): Promise<void> {
-  const report = /^Race condition: .*lost its lock on \S*wallet.*Without the lock, caller . wrote at [^\n]*total/s;
+  const report =
+    /^Race condition: .*lost its lock on \S*wallet.*Without the lock, caller . wrote at [^\n]*total/s;
   const { message, schedule } = await explore({ ...options, ...LOST_LOCK }).catch((error) => error);
   expect(message).toMatch(report);
   await expect(explore({ ...options, schedule })).rejects.toThrow(report);
@@ -51,7 +53,9 @@ async function expectReplayableRace(options: ExploreOptions): Promise<void> {
 it.each(Object.entries(LOCKERS))('%s loses an update, unless that is atomic', async (_, locker) => {
   const redis = connect();
   const add = async (amount: number) => redis.set('total', Number(await redis.get('total')) + amount);
-  await expectReplayableRace({ clients: [1, 10].map((amount) => () => locker(redis, () => add(amount), 'wallet')) });
+  await expectReplayableRace({
+    clients: [1, 10].map((amount) => () => locker(redis, () => add(amount), 'wallet')),
+  });
   const increment = () => locker(redis, async () => void (await redis.incr('total')), 'wallet');
   const { summary } = await explore({ clients: [increment, increment], ...LOST_LOCK });
   expect(summary).toMatch(/^all orders, including the loss of \S*wallet$/);
@@ -61,24 +65,30 @@ it.each([
   { hasNewNames: true, checksFirst: false },
   { hasNewNames: false, checksFirst: true },
   { hasNewNames: true, checksFirst: true },
-])('recognises a lock with a name for each schedule ($hasNewNames), or that a second call skips ($checksFirst)', async ({ hasNewNames, checksFirst }) => {
-  const redis = connect();
-  let key = 'wallet';
-  const call = async () => {
-    if (checksFirst && (await redis.get('total'))) return;
-    await spinLock(redis, async () => (await redis.get('total')) ?? redis.incr('total'), key);
-  };
-  await expectReplayableRace({ setup: () => (key += hasNewNames ? 'x' : ''), clients: [call, call] });
-});
+])(
+  'recognises a lock with a name for each schedule ($hasNewNames), or that a second call skips ($checksFirst)',
+  async ({ hasNewNames, checksFirst }) => {
+    const redis = connect();
+    let key = 'wallet';
+    const call = async () => {
+      if (checksFirst && (await redis.get('total'))) return;
+      await spinLock(redis, async () => (await redis.get('total')) ?? redis.incr('total'), key);
+    };
+    await expectReplayableRace({ setup: () => (key += hasNewNames ? 'x' : ''), clients: [call, call] });
+  },
+);
 
 it('warns if a failed release hides a lost update, because both calls make the same change', async () => {
   const redis = connect();
   const call = () => LOCKERS['redlock 4']!(redis, () => count(redis), 'wallet');
-  expect(await warningOf({ clients: [call, call], ...LOST_LOCK })).toContain('let the callers write different values');
+  expect(await warningOf({ clients: [call, call], ...LOST_LOCK })).toContain(
+    'let the callers write different values',
+  );
 });
 
 it('passes a write that checks the key in Lua', async () => {
-  const script = "if redis.call('GET', 'wallet') ~= ARGV[1] then return redis.error_reply('lost') end redis.call('SET', 'total', ARGV[2]) redis.call('DEL', 'wallet')";
+  const script =
+    "if redis.call('GET', 'wallet') ~= ARGV[1] then return redis.error_reply('lost') end redis.call('SET', 'total', ARGV[2]) redis.call('DEL', 'wallet')";
   const clients = ['a', 'b'].map((id) => async (redis: Redis) => {
     while (!(await redis.set('wallet', id, 'NX'))) await sleep(50);
     await redis.eval(script, 0, id, Number(await redis.get('total')) + 1);
@@ -89,10 +99,45 @@ it('passes a write that checks the key in Lua', async () => {
 it.each<readonly [string, (redis: Redis, id: string) => Promise<unknown>]>([
   ['an idempotency key', async (redis) => (await redis.set('once', 1, 'EX', 60, 'NX')) && count(redis)],
   ['a key that only one caller claims', (redis, id) => spinLock(redis, () => redis.incr('total'), id)],
-  ['a key that is set without a test', (redis) => redis.set('busy', 1).then(() => redis.del('busy')).then(() => {})],
+  [
+    'a key that is set without a test',
+    (redis) =>
+      redis
+        .set('busy', 1)
+        .then(() => redis.del('busy'))
+        .then(() => {}),
+  ],
 ])("doesn't take %s for a lock, and says so first", async (_, call) => {
   const clients = ['a', 'b'].map((id) => (redis: Redis) => call(redis, id));
   expect(await warningOf({ clients, ...LOST_LOCK })).toContain('is incomplete: no caller lost a lock');
+});
+
+it('warns if the callers lock each other out', async () => {
+  const redis = connect();
+  const lock = LOCKERS['SET NX that returns null']!;
+  const transfer = (from: string, to: string) => () =>
+    lock(redis, () => lock(redis, () => redis.incr('total'), to), from);
+  expect(await warningOf({ clients: [transfer('a', 'b'), transfer('b', 'a')], ...LOST_LOCK })).toContain(
+    'the callers locked each other out',
+  );
+});
+
+it("doesn't take away a key in `ignore`, as its report suggests", async () => {
+  const redis = connect();
+  const call = () => spinLock(redis, () => spinLock(redis, () => count(redis), 'inner'), 'wallet');
+  const options = { clients: [call, call], ...LOST_LOCK };
+  await expect(explore(options)).rejects.toThrow('list it in `ignore`');
+  expect((await explore({ ...options, ignore: ['inner'] })).summary).toMatch(
+    /loss of wallet.*; ignored the key inner$/,
+  );
+});
+
+it('recognises a lock although `setup` takes a tidelock lock', async () => {
+  const call = (redis: Redis) => spinLock(redis, () => count(redis), 'wallet');
+  await expectReplayableRace({
+    setup: (redis) => new Redlock([redis]).using('seed', () => {}),
+    clients: [call, call],
+  });
 });
 
 it('leaves a key alone beside a tidelock lock', async () => {

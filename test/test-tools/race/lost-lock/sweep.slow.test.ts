@@ -60,6 +60,36 @@ describe('if nothing but the sweep fits the budget', () => {
     ).rejects.toThrow(RaceFound);
   });
 
+  it('it finds two locks that are taken in opposite orders', async () => {
+    const redis = connect();
+    const locks = new Redlock([redis], { waitMs: 100 });
+    const transfer = (from: string, to: string) => () =>
+      locks.using(from, () => locks.using(to, () => redis.incr('total'))).catch((error) => error.name);
+    const search = explore({
+      clients: [transfer('a', 'b'), transfer('b', 'a')],
+      faults: ['lost lock'],
+      finally: (_, results) => !results.includes('LockUnavailable'),
+    });
+    await expect(search).rejects.toThrow(RaceFound);
+  });
+
+  it('it finds a race before the lock that needs two preemptions', async () => {
+    const redis = connect();
+    const locks = new Redlock([redis]);
+    const call = (own: string, other: string) => async () => {
+      await redis.set(own, 1);
+      const seen = await redis.get(other);
+      await redis.del(own);
+      return locks.using('it', () => redis.incr('total').then(() => seen));
+    };
+    const search = explore({
+      clients: [call('a', 'b'), call('b', 'a')],
+      faults: ['lost lock'],
+      finally: (_, results) => !results.every(Boolean),
+    });
+    await expect(search).rejects.toThrow(RaceFound);
+  });
+
   it('the search still goes on for callers that take different steps', async () => {
     expect(await explore({ ...prepare('i', 'ni'), sharesMemory: false })).toMatchObject({ isComplete: true });
   });

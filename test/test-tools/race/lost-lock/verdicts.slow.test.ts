@@ -4,7 +4,7 @@ import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { PGlite } from '@electric-sql/pglite';
 import type { Redis } from 'ioredis';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type ExploreOptions, explore } from '../../../../src/race.ts';
 import { type Lock, Redlock } from '../../../../src/redlock.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
@@ -31,24 +31,54 @@ const reportOf = (...args: Parameters<typeof prepare>) => messageOf(explore(prep
 const fail = () => Promise.reject(new Error('conflict'));
 
 describe('a failed call', () => {
-  const bookSeat = (pay: () => unknown): Handler => ({ using }) =>
-    using(async () => {
-      if ((await db.query('SELECT * FROM seats')).rows.length > 0) return 'taken';
-      await db.transaction(async (tx) => {
-        await pay();
-        await tx.query('INSERT INTO seats VALUES (1)');
+  const bookSeat =
+    (pay: () => unknown): Handler =>
+    ({ using }) =>
+      using(async () => {
+        if ((await db.query('SELECT * FROM seats')).rows.length > 0) return 'taken';
+        await db.transaction(async (tx) => {
+          await pay();
+          await tx.query('INSERT INTO seats VALUES (1)');
+        });
+        return 'booked';
       });
-      return 'booked';
-    });
   const setup = () => db.exec('DELETE FROM seats');
 
   it('passes if it was locked out, or has rolled back after a loss', async () => {
-    expect((await explore(prepare(bookSeat(() => {}), { setup }))).summary).toBe('all orders');
+    expect(
+      (
+        await explore(
+          prepare(
+            bookSeat(() => {}),
+            { setup },
+          ),
+        )
+      ).summary,
+    ).toBe('all orders');
   });
 
   it("fails if its rollback can't undo a payment", async () => {
     const payments = { charge: async () => 'paid' };
-    expect(await reportOf(bookSeat(() => payments.charge()), { setup, steps: { payments } })).toContain('payments.charge() runs twice');
+    expect(
+      await reportOf(
+        bookSeat(() => payments.charge()),
+        { setup, steps: { payments } },
+      ),
+    ).toContain('payments.charge() runs twice');
+  });
+
+  it('warns if it has repeated a synchronous call', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    const payments = { charge: vi.fn() };
+    const pay: Handler = ({ redis, using }) =>
+      using(async () => {
+        if (await redis.get('paid')) return;
+        payments.charge();
+        if (!(await redis.setnx('paid', 1))) await fail();
+      });
+    await explore(prepare(pay, { steps: { payments } }));
+    expect(warn.mock.lastCall?.[0]).toContain('a lost lock can repeat payments.charge');
   });
 
   it('fails if it has done its work without losing its lock', async () => {
@@ -76,17 +106,22 @@ describe('a failed call', () => {
   });
 
   it("isn't excused if its caller takes no lock, and is named by its error's code", async () => {
-    const { clients, ...options } = prepare(({ redis, using }) => using(() => redis.incr('total').then(() => redis.incr('total'))));
+    const { clients, ...options } = prepare(({ redis, using }) =>
+      using(() => redis.incr('total').then(() => redis.incr('total'))),
+    );
     const read = async (redis: Redis) => {
       if ((await redis.get('total')) === '1') throw Object.assign(new Error('odd total 1'), { code: 'ODD' });
     };
-    expect(await warningOf({ ...options, clients: [clients[0]!, read] })).toContain("refused: (result) => result?.code === 'ODD'");
+    expect(await warningOf({ ...options, clients: [clients[0]!, read] })).toContain(
+      "refused: (result) => result?.code === 'ODD'",
+    );
   });
 });
 
 describe('a report', () => {
   it('shows a wrong result if the data is right', async () => {
-    const issue: Handler = ({ redis, using }) => using(() => redis.incr('tickets').then(() => redis.get('tickets')));
+    const issue: Handler = ({ redis, using }) =>
+      using(() => redis.incr('tickets').then(() => redis.get('tickets')));
     expect(await reportOf(issue)).toContain('Only the results differ');
   });
 
@@ -105,7 +140,8 @@ describe('a report', () => {
 
   it("doesn't wait for all serial orders of a Promise.all", async () => {
     const prices = { get: async (id: number) => id };
-    const handle: Handler = ({ redis, using }) => using(() => Promise.all([1, 2, 3, 4, 5].map((id) => prices.get(id))).then(() => count(redis)));
+    const handle: Handler = ({ redis, using }) =>
+      using(() => Promise.all([1, 2, 3, 4, 5].map((id) => prices.get(id))).then(() => count(redis)));
     const found = await explore(prepare(handle, { steps: { prices } })).catch((error) => error);
     expect(found.message).toMatch(/^Race condition: total is 1/);
     expect(found.tried).toBeLessThan(100);
@@ -114,31 +150,51 @@ describe('a report', () => {
 
 describe('ignore', () => {
   it.each<readonly [string, Handler, string]>([
-    ['rate:*', ({ redis, id }) => redis.multi().incr(`rate:${id}`).expire(`rate:${id}`, 60).exec(), 'the keys rate:1, rate:10'],
+    [
+      'rate:*',
+      ({ redis, id }) => redis.multi().incr(`rate:${id}`).expire(`rate:${id}`, 60).exec(),
+      'the keys rate:1, rate:10',
+    ],
     ['AuditLog', ({ id }) => db.query('INSERT INTO "AuditLog" VALUES ($1)', [id]), 'the table AuditLog'],
   ])('is suggested for %s, which a pass then lists', async (pattern, record, listed) => {
-    const handlerOf = (work: typeof count): Handler => (request) => record(request).then(() => request.using(() => work(request.redis)));
+    const handlerOf =
+      (work: typeof count): Handler =>
+      (request) =>
+        record(request).then(() => request.using(() => work(request.redis)));
     const atomic = handlerOf(async (redis) => void (await redis.incr('total')));
     expect(await reportOf(atomic)).toContain(`ignore: ['${pattern}'],`);
-    expect((await explore(prepare(atomic, { ignore: [pattern] }))).summary).toBe(`all orders; ignored ${listed}`);
+    expect((await explore(prepare(atomic, { ignore: [pattern] }))).summary).toBe(
+      `all orders; ignored ${listed}`,
+    );
     const report = await reportOf(handlerOf(count), { ignore: [pattern] });
     expect(report).toMatch(/^Race condition: total is 1/);
     expect(report).not.toContain('ignore:');
   });
 
   it('is suggested for jobs that are numbered in another order than their commits', async () => {
-    const handle: Handler = ({ redis, using, id }) => using(() => redis.incr('total').finally(() => redis.rpush('mails', id)));
+    const handle: Handler = ({ redis, using, id }) =>
+      using(() => redis.incr('total').finally(() => redis.rpush('mails', id)));
     expect(await reportOf(handle)).toContain("ignore: ['mails'],");
   });
 
+  it('is suggested for the counter of a hand-written fence', async () => {
+    const script = "return redis.call('GET', 'epoch') == ARGV[1] and redis.call('INCRBY', 'total', ARGV[2])";
+    const handle: Handler = ({ redis, using, id }) =>
+      using(async () => (await redis.eval(script, 0, await redis.incr('epoch'), id)) ?? fail());
+    expect(await reportOf(handle)).toContain("ignore: ['epoch'],");
+  });
+
   it('must be an array of strings', async () => {
-    await expect(explore({ clients: [count], ignore: 'rate:*' as never })).rejects.toThrow('ignore must be an array');
+    await expect(explore({ clients: [count], ignore: 'rate:*' as never })).rejects.toThrow(
+      'ignore must be an array',
+    );
   });
 });
 
 describe('an HTTP request', () => {
-  const savedFetch = fetch;
-  const post = (url: string, send = fetch) => send(url, { method: 'POST' }).then((response) => response.text());
+  const [savedFetch, savedRequest] = [fetch, http.request];
+  const post = (url: string, send = fetch) =>
+    send(url, { method: 'POST' }).then((response) => response.text());
 
   async function startProvider(): Promise<string> {
     const server = http.createServer((_, response) => response.end()).listen(0, '127.0.0.1');
@@ -149,8 +205,17 @@ describe('an HTTP request', () => {
 
   it.each<readonly [string, (url: string) => Promise<unknown>, string]>([
     ['fetch', (url) => post(url), 'fetch'],
+    [
+      'a saved http.request',
+      (url) => once(savedRequest(url, { method: 'POST' }, (reply) => reply.resume()).end(), 'close'),
+      'payments',
+    ],
     ['a saved fetch', (url) => post(url, savedFetch), 'payments'],
-    ['node:http', (url) => once(http.request(url, { method: 'POST' }, (reply) => reply.resume()).end(), 'close'), 'payments'],
+    [
+      'node:http',
+      (url) => once(http.request(url, { method: 'POST' }, (reply) => reply.resume()).end(), 'close'),
+      'payments',
+    ],
   ])('through %s is a warning under a lock, whose advice finds a second charge', async (_, send, target) => {
     const url = await startProvider();
     const payments = { charge: async () => void (await send(url)) };
@@ -158,8 +223,12 @@ describe('an HTTP request', () => {
       using(async () => {
         if (!(await redis.get('paid'))) await payments.charge().then(() => redis.set('paid', 1));
       });
-    expect(await warningOf(prepare(pay))).toMatch(new RegExp(`POST \\S+/charges under its lock.*steps: \\{ ${target} }`));
-    expect(await reportOf(pay, { steps: target === 'fetch' ? { fetch } : { payments } })).toMatch(/^Race condition: .* runs twice/);
+    expect(await warningOf(prepare(pay))).toMatch(
+      new RegExp(`POST \\S+/charges under its lock.*steps: \\{ ${target} }`),
+    );
+    expect(await reportOf(pay, { steps: target === 'fetch' ? { fetch } : { payments } })).toMatch(
+      /^Race condition: .* runs twice/,
+    );
   });
 
   it('needs no warning outside the lock', async () => {
