@@ -46,10 +46,12 @@ it("the guide's sample lock passes the lock tester once the guide's fix is appli
   expect(await violationsOf(LOCK.replace(/^.*redis\.get.*\n/m, () => FIX))).toEqual([]);
 });
 
-it('the guide describes every guarantee with the same wording as the reports', () => {
+it('the manual describes every guarantee with the same wording as the reports', () => {
   for (const { guarantee, description } of [
     ...CHECKERS,
     { guarantee: 'linearizable', description: LINEARIZABILITY_DESCRIPTION },
   ])
-    expect(PAGE).toContain(`| \`${guarantee}\` | ${description} |`);
+    expect(readProjectFile('docs/reference/lab-limits.md')).toContain(
+      `| \`${guarantee}\` | ${description} |`,
+    );
 });
