@@ -13,6 +13,8 @@ const CLUSTER_REFUSAL =
   "it is a cluster, which can't be paused. To move a cluster, stop the old one, and wait for your longest TTL before any client uses the new one";
 const REPLICA_REFUSAL =
   'it is a replica, so its master would overwrite the change. Promote it first, or pass the URL of the master';
+const REPLICA_WARNING =
+  'is a replica. To end the pause after a failover, run this command on the new master once it is promoted.';
 
 export function pauseLocks(durationMs: number, options: ServerOptions): Promise<void> {
   const record = restartRecordKey(options.prefix);
@@ -87,8 +89,8 @@ async function listCheckedRecords(server: LockServer, prefix: string): Promise<r
     (error: unknown) => isCrossSlotError(error) || Promise.reject(error),
   );
   if (!isSharded) {
-    if (await isReplica(server, record)) throw new Error(REPLICA_REFUSAL);
-    await noticeLosses(server, [record]);
+    if ((await checkUnlessReplica(server, record)) === 'replica')
+      console.error(hideSecrets(`Warning: ${server.description} ${REPLICA_WARNING}`));
     return [record];
   }
   const { pausesByRecord } = await readServerContents(server, prefix);
@@ -101,15 +103,19 @@ async function listCheckedRecords(server: LockServer, prefix: string): Promise<r
   return records;
 }
 
-/** Asks in a script, which passes through any proxy. Without INFO, a replica still rejects the first write. */
-async function isReplica(server: LockServer, record: string): Promise<boolean> {
+/** Reads the role in a script, which passes through any proxy. Without INFO, a replica still rejects the first write. */
+async function checkUnlessReplica(server: LockServer, record: string): Promise<'checked' | 'replica'> {
   const info = await server.call([
     'EVAL',
     "return tostring(redis.pcall('INFO', 'replication'))",
     '1',
     record,
   ]);
-  return /^role:slave/m.test(String(info));
+  if (/^role:slave/m.test(String(info))) return 'replica';
+  return noticeLosses(server, [record]).then(
+    () => 'checked',
+    (error: unknown) => (isReadOnlyError(error) ? 'replica' : Promise.reject(error)),
+  );
 }
 
 function keysInDifferentSlots(prefix: string): readonly string[] {

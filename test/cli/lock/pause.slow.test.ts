@@ -168,11 +168,32 @@ it("refuses where it can't help, and writes nothing", async () => {
     [['pause-locks', '0', ...empty], 'Expected a duration from 1ms to 720h'],
     [['pause-locks', '9999999999999h', ...empty], 'Expected a duration from 1ms to 720h'],
     [['pause-locks', ...empty], "missing required argument 'duration'"],
-    [['resume-locks', ...at(replica.port)], 'it is a replica'],
+    [['resume-locks', ...at(replica.port)], 'is a replica'],
     [['resume-locks', ...empty], 'Check --prefix'],
   ] as const)
     expect(await cli.run(args)).toEqual({ code: 1, stdout: '', stderr: expect.stringContaining(message) });
   expect([node.engine, replica.engine, engine].map((each) => each.call('DBSIZE'))).toEqual([0, 0, 0]);
+});
+
+it('resume-locks warns on a replica, and only fails there if locks are paused', async () => {
+  const group = await ReplicaSet.start({ replicas: 1 });
+  onTestFinished(() => group.close());
+  const { master } = group;
+  const replica = group.replicas[0]!;
+  const resumeAfter = async (command: string, ...args: string[]) => {
+    await cli.run([command, '--url', `redis://127.0.0.1:${master.port}`, ...args]);
+    master.engine.call('SET', 'last', command);
+    await expect.poll(() => replica.engine.call('GET', 'last')).toBe(command);
+    return cli.run(['resume-locks', '--url', `redis://127.0.0.1:${replica.port}`]);
+  };
+  expect(await resumeAfter('lock', 'a', '--', process.execPath, '-v')).toEqual({
+    code: 0,
+    stdout: expect.stringContaining("aren't paused"),
+    stderr: expect.stringMatching(/^Warning: .* is a replica/),
+  });
+  expect(await resumeAfter('pause-locks', '1m')).toMatchObject({ code: 1, stdout: '' });
+  replica.engine.call('ACL', 'SETUSER', 'default', '-info');
+  expect(await resumeAfter('resume-locks')).toMatchObject({ code: 0 });
 });
 
 it("shows and ends the grace period of a cluster's hash slots", async () => {
