@@ -126,7 +126,7 @@ export function readAccess(
       path.push(textOf(tokens[end + 1]));
       end += 2;
     } else if (text === '[') {
-      path.push(textOf(tokens[end + 2]) === ']' ? readLiteralKey(module, tokens[end + 1]) : undefined);
+      path.push(textOf(tokens[end + 2]) === ']' ? readConstantKey(module, tokens[end + 1]) : undefined);
       end = indexAfterClosingBracket(tokens, end);
     } else if (text === '!' || text === '?.') end++;
     else if (text === 'as' && textOf(tokens[start - 1]) === '(' && !isCallee(tokens[start - 2]))
@@ -144,6 +144,27 @@ const isCallee = (token: Token | undefined): boolean =>
 
 export function readLiteralKey(module: SourceModule, token: Token | undefined): string | undefined {
   return token?.kind === 'string' && token.parts.length === 1 ? readKey(token, module) : undefined;
+}
+
+/** Reads a string literal, or a variable of this module that is initialised with one and never assigned again. */
+export function readConstantKey(module: SourceModule, token: Token | undefined): string | undefined {
+  if (token?.kind !== 'word') return readLiteralKey(module, token);
+  const declaration = module.declarations.resolve(token.text, token.start);
+  if (declaration === undefined) return undefined;
+  const { tokens, index } = declaration.value;
+  const key = readLiteralKey(module, tokens[index]);
+  const name = findDeclaredName(tokens, index);
+  const next = tokens[index + 1];
+  const isWholeValue = next === undefined || next.kind === 'word' || /^[;,}]$/.test(textOf(next) ?? '');
+  if (key === undefined || name === undefined || !isWholeValue) return undefined;
+  const isConst = textOf(tokens[name.index - 1]) === 'const';
+  const mayDiffer = (use: TokenPosition): boolean =>
+    (isBinding(use.tokens, use.index) &&
+      shadowsDeclaration(use.tokens, use.index, declaration, token.start)) ||
+    (!isConst && isAssigned({ tokens: use.tokens, start: use.index, end: use.index + 1 }));
+  return module.findWord(token.text).some((use) => offsetOf(use) !== offsetOf(name) && mayDiffer(use))
+    ? undefined
+    : key;
 }
 
 /** Whether a closing bracket ends a destructuring pattern, and not an index. */

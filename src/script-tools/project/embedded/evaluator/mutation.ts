@@ -28,7 +28,7 @@ import {
   offsetOf,
   type Path,
   readAccess,
-  readLiteralKey,
+  readConstantKey,
 } from './access.ts';
 import { type Call, findCall, findParameter, isPassedToReader } from './callee.ts';
 import {
@@ -120,13 +120,15 @@ function listWrittenKeys(module: SourceModule, { tokens, start }: Access, { call
   if (callee !== 'Object.assign' && callee !== 'Object.defineProperties')
     return others
       .slice(0, 1)
-      .map((key) => (endsArgument(key + 1) ? readLiteralKey(module, tokens[key]) : undefined));
+      .map((key) => (endsArgument(key + 1) ? readConstantKey(module, tokens[key]) : undefined));
   return others.flatMap((source) => {
     if (textOf(tokens[source]) !== '{' || !endsArgument(indexAfterClosingBracket(tokens, source)))
       return [undefined];
-    return listItemStarts(tokens, source).map((key) =>
-      /^[:,}]$/.test(textOf(tokens[key + 1]) ?? '') ? readKey(tokens[key]!, module) : undefined,
-    );
+    return listItemStarts(tokens, source).map((key) => {
+      if (textOf(tokens[key]) === '[' && textOf(tokens[key + 2]) === ']')
+        return readConstantKey(module, tokens[key + 1]);
+      return /^[:,}]$/.test(textOf(tokens[key + 1]) ?? '') ? readKey(tokens[key]!, module) : undefined;
+    });
   });
 }
 
