@@ -134,7 +134,10 @@ export class LuaVm {
     const watched =
       this.loadWatchedChunk?.(proto) ??
       (this.#environment.probe && compileChunk(proto, this.#environment).factoryOf(proto)());
-    return watched ?? this.#chunkOf(proto).mainClosure;
+    if (watched !== undefined) return watched;
+    const chunk = this.#chunkOf(proto);
+    if (this.#environment.hasLongLivedClosures) chunk.compileHelpers();
+    return chunk.mainClosure;
   }
 
   #chunkOf(proto: Proto): InterpretedChunk {
@@ -251,6 +254,7 @@ export class LuaVm {
   /**
    * Declares that closures outlive the run that creates them, as in a function library. One that the interpreter has created
    * only forwards to its compiled form, so compiled code then calls that form directly, which lets V8 inline it.
+   * Helpers aren't interpreted at all (see interpret/helper.ts).
    */
   expectLongLivedClosures(): void {
     this.#environment = { ...this.#environment, hasLongLivedClosures: true };

@@ -17,6 +17,7 @@ import {
   NO_VALUES,
 } from '../value/value.ts';
 import { Frame, type FrameFunction } from './frame.ts';
+import { listHelpers } from './helper.ts';
 import { interpret } from './operation.ts';
 
 /**
@@ -70,6 +71,14 @@ export class InterpretedChunk {
   get compiled(): CompiledChunk {
     this.#compiled ??= compileChunk(this.#main, this.#environment, (proto) => this.#compileSeparately(proto));
     return this.#compiled;
+  }
+
+  /** Compiles the main function and its helpers now, so that their closures never need to forward a call. */
+  compileHelpers(): void {
+    const helpers = new Set(listHelpers(this.#main));
+    this.#compiled = compileChunk(this.#main, this.#environment, (proto) =>
+      helpers.has(proto) ? undefined : this.#compileSeparately(proto),
+    );
   }
 
   #compileSeparately(proto: Proto): Factory<LuaFunction> | undefined {

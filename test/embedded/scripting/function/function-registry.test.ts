@@ -131,12 +131,14 @@ describe('FUNCTION RESTORE', () => {
 });
 
 describe('an unchanged library', () => {
+  // Only large functions start out interpreted.
+  const padding = 'n = n + 0 '.repeat(50);
   const source = `#!lua name=counter
     local n = 0
     local function add(by) n = n + by return n end
     local function twice(by) add(by) return (add(by)) end
-    redis.register_function('once', function(_, args) for i = 1, args[1] do add(1) end return n end)
-    redis.register_function('twice', function(_, args) for i = 1, args[1] do twice(1) end return n end)`;
+    redis.register_function('once', function(_, args) for i = 1, args[1] do add(1) end ${padding} return n end)
+    redis.register_function('twice', function(_, args) for i = 1, args[1] do twice(1) end ${padding} return n end)`;
 
   it('is parsed only once, and each reload resets its variables', () => {
     const engine = new Engine();
