@@ -49,6 +49,17 @@ it("portable names the functions that didn't run, and doesn't vouch for the appl
   expect(code).toBe(0);
 });
 
+it("portable warns CI that the application's own FUNCTION LOAD wasn't checked", async () => {
+  const github = await watch('portable', '--target', 'cluster', '--format', 'github');
+  expect(github.stdout.match(/.*every master/g)).toEqual([
+    expect.stringMatching(/^::warning file=shop\.cjs,.*not checked/),
+  ]);
+  const sarif = await watch('portable', '--target', 'cluster', '--format', 'sarif');
+  expect(JSON.parse(sarif.stdout).runs[0].results).toContainEqual(
+    expect.objectContaining({ ruleId: 'library-load', level: 'warning' }),
+  );
+});
+
 it("fuzz names the functions that didn't run", async () => {
   const { stdout } = await watch('fuzz');
   expect(/No test ran (.*)\./.exec(stdout)?.[1]?.split(', ').sort()).toEqual([

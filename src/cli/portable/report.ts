@@ -232,7 +232,7 @@ function formatAsJson(report: Report): string {
 }
 
 function formatAsGithub(report: Report): string {
-  return [...annotateFindings(report), ...annotateUnrunScripts(report)]
+  return annotate(report)
     .map((note) => `${formatAnnotation(note)}\n`)
     .join('');
 }
@@ -244,7 +244,7 @@ function formatAsSarif(report: Report): string {
     severity: 'error' as const,
   }));
   const notRun = { rule: 'not-run', text: NOT_RUN_MESSAGE, severity: 'warning' as const };
-  const findings = [...annotateFindings(report), ...annotateUnrunScripts(report)].map((note) => ({
+  const findings = annotate(report).map((note) => ({
     ...note,
     message: `${note.title}\n${note.message}`,
   }));
@@ -254,6 +254,24 @@ function formatAsSarif(report: Report): string {
 interface CiAnnotation extends Annotation, SarifDiagnostic {}
 
 const NOT_RUN_MESSAGE = 'this script did not run, so it was not checked';
+
+function annotate(report: Report): readonly CiAnnotation[] {
+  return [...annotateFindings(report), ...annotateLibraryLoads(report), ...annotateUnrunScripts(report)];
+}
+
+/** Warns of each library whose loading wasn't checked. Unlike other `unknown` verdicts, this is for the user to check. */
+function annotateLibraryLoads({ findings }: Report): readonly CiAnnotation[] {
+  return findings
+    .filter(({ rule, location }) => rule === 'library-load' && location.kind === 'file')
+    .map(({ rule, location, line }) => ({
+      file: location.name,
+      line,
+      rule,
+      severity: 'warning',
+      title: 'not checked',
+      message: `${describeRuleProblem(rule)}. Run your tests on a cluster to check that your application does this.`,
+    }));
+}
 
 function annotateUnrunScripts({ notRun }: Report): readonly CiAnnotation[] {
   return notRun.map(({ file, line }) => ({
