@@ -174,7 +174,7 @@ describe('the installed files', () => {
   it('include complete Lua scripts that pass `tidelock lint`', async () => {
     const installed = join(BARE, 'node_modules/tidelock');
     expect(await run(installed, process.execPath, COMMAND, 'lint', 'lua/**/*.lua')).toMatch(
-      /^3\d files: 0 errors, 0 warnings\n$/,
+      /^4\d files: 0 errors, 0 warnings\n$/,
     );
   });
 });
