@@ -4,7 +4,7 @@ import { callerLetter } from '../runtime/actor.ts';
 import type { Budget } from '../search/budget.ts';
 import { type SearchCoverage, SHARED_MEMORY_PREEMPTION_BOUND } from '../search/explorer.ts';
 import type { Runner } from '../search/runner.ts';
-import { asksForFullSearch, type SweepCoverage } from '../search/sweep.ts';
+import { isSufficient, type SweepCoverage } from '../search/sweep.ts';
 import { describeCollision, describeDoubt } from './tolerated-difference.ts';
 
 const MAX_NAMES_SHOWN = 5;
@@ -117,12 +117,7 @@ function describeRepeatedCalls({ repeatedCalls }: Runner): string | undefined {
 }
 
 function isSweepEnough(runner: Runner, { sweep, preemptionBound }: SearchCoverage): boolean {
-  if (
-    !sweep?.isFinished ||
-    asksForFullSearch(runner) ||
-    runner.sandbox.runtime.locks.coverage !== 'taken over'
-  )
-    return false;
+  if (sweep === undefined || !isSufficient(runner, sweep)) return false;
   // Different callers also need the search that follows, so a timeout must not cut that short unnoticed.
   return sweep.areCallersAlike || preemptionBound >= TAKEOVER_PREEMPTIONS || !runner.budget.hasTimedOut;
 }

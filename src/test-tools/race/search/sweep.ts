@@ -60,6 +60,8 @@ export async function sweep(
   const areIdentical = scenario.firstIdenticalCallerIndexes[1] === 0;
   const plans = [...listPlans(a, b), ...(areIdentical ? [] : listPlans(b, a))];
   const counter = new InterleavingCounter();
+  // Callers can also fail without a loss: by taking two locks in opposite orders, or in their steps outside a lock.
+  let mayFailWithoutLoss = [a, b].some(({ points }) => points.at(-1)?.grantCount !== 2);
   let passedCount = 0;
   let wrongResult: Run | undefined;
   for (; passedCount < plans.length && !budget.isExhausted(); passedCount++) {
@@ -68,15 +70,13 @@ export async function sweep(
     if (differsOnlyInResults(run)) wrongResult ??= run;
     else if (run.problem !== undefined) return run;
     counter.add(run);
+    mayFailWithoutLoss ||= hasUnlockedStep(run);
   }
-  // A section can also fail without a loss: in the steps around it, or by taking two locks in opposite orders.
-  const failure =
-    wrongResult ??
-    (await faultFreeSearch.explore(1, 1)) ??
-    (await faultFreeSearch.explore(2, 1, MAX_DEEPER_FAULT_FREE_RUNS));
+  const failure = wrongResult ?? (mayFailWithoutLoss ? await searchWithoutLoss(faultFreeSearch) : undefined);
   return (
     failure ?? {
-      isFinished: passedCount === plans.length && faultFreeSearch.preemptionBound >= 1,
+      isFinished:
+        passedCount === plans.length && (!mayFailWithoutLoss || faultFreeSearch.preemptionBound >= 1),
       passedCount,
       plannedCount: plans.length,
       stepCount: Math.max(listLosses(a, 0).length, listLosses(b, 1).length),
@@ -87,19 +87,27 @@ export async function sweep(
   );
 }
 
-/** Whether the options ask for more than a sweep checks. */
-export function asksForFullSearch({ budget, scenario }: Runner): boolean {
-  return (
+function hasUnlockedStep({ events }: Run): boolean {
+  return events.some((each) => each.kind === 'step' && !each.isUnderLock && !each.operations[0]?.lockRole);
+}
+
+async function searchWithoutLoss(search: ContextBoundedSearch): Promise<Run | undefined> {
+  return (await search.explore(1, 1)) ?? search.explore(2, 1, MAX_DEEPER_FAULT_FREE_RUNS);
+}
+
+/** Whether a sweep has finished with a takeover, and the options ask for no more than that. */
+export function isSufficient({ budget, scenario, sandbox }: Runner, { isFinished }: SweepCoverage): boolean {
+  const asksForMore =
     !budget.isDefault ||
     scenario.needsAllInterleavings ||
-    scenario.faults.some((each) => each !== 'lost lock')
-  );
+    scenario.faults.some((each) => each !== 'lost lock');
+  return isFinished && sandbox.runtime.locks.coverage === 'taken over' && !asksForMore;
 }
 
 /** Whether to stop after the sweep, because a complete search couldn't finish. The estimate must stay low, so that one which can, does. */
 export function endsSearch(runner: Runner, coverage: SweepCoverage): boolean {
   const { stepCount, interleavingCount, areCallersAlike } = coverage;
-  if (!coverage.isFinished || !areCallersAlike || asksForFullSearch(runner)) return false;
+  if (!areCallersAlike || !isSufficient(runner, coverage)) return false;
   if (runner.sandbox.keyLocks.hasFoundLock && stepCount > MAX_SHORT_SECTION_STEPS) return true;
   const share = runner.scenario.firstIdenticalCallerIndexes[1] === 0 ? 0.5 : 1;
   const simpleOrders = runner.sharesMemory
