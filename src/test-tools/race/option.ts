@@ -230,7 +230,8 @@ const OPTION_ALIASES = {
 const MAX_CALLERS = 26;
 
 const isFunction = (value: unknown): boolean => typeof value === 'function';
-const isStringArray = (value: unknown): boolean => Array.isArray(value) && value.every((each) => typeof each === 'string');
+const isStringArray = (value: unknown): boolean =>
+  Array.isArray(value) && value.every((each) => typeof each === 'string');
 
 /** @throws TypeError or RangeError that names the wrong option */
 export function checkExploreOptions(options: ExploreOptions): void {
@@ -252,7 +253,10 @@ export function checkExploreOptions(options: ExploreOptions): void {
   warnOfNonBooleans({ sharesClient: options.sharesClient });
   if (!isStringArray(cacheKeys))
     throw new TypeError("cacheKeys must be an array of keys or patterns, such as ['price:*']");
-  if (!isStringArray(ignore)) throw new TypeError("ignore must be an array of keys, tables or patterns, such as ['rate:*', 'audit_log']");
+  if (!isStringArray(ignore))
+    throw new TypeError(
+      "ignore must be an array of keys, tables or patterns, such as ['rate:*', 'audit_log']",
+    );
   if (!isFunction(client) && client !== 'ioredis' && client !== 'redis')
     throw new TypeError("client must be 'ioredis', 'redis', or a function that returns a client");
   if (load !== undefined && typeof load !== 'string' && !(load instanceof URL))

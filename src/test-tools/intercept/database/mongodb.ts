@@ -11,7 +11,10 @@ import {
 
 export const MONGODB: Library<QueryRouter> = {
   packages: ['mongodb'],
-  modules: [{ file: 'lib/operations/execute_operation.js', intercept: interceptOperations }, { file: 'lib/mongo_client.js', intercept: interceptHeartbeats }],
+  modules: [
+    { file: 'lib/operations/execute_operation.js', intercept: interceptOperations },
+    { file: 'lib/mongo_client.js', intercept: interceptHeartbeats },
+  ],
 };
 
 interface Client {
@@ -76,7 +79,9 @@ function interceptOperations({ exports }: LoadedModule, router: QueryRouter, pat
  */
 function interceptHeartbeats({ exports }: LoadedModule, router: QueryRouter, patches: Patches): void {
   patches.intercept(findPrototype(exports, 'MongoClient') ?? {}, 'emit', (emit, client, args) =>
-    args[0] === 'serverHeartbeatSucceeded' ? router.runWithRealDate(() => emit.apply(client, args)) : emit.apply(client, args),
+    args[0] === 'serverHeartbeatSucceeded'
+      ? router.runWithRealDate(() => emit.apply(client, args))
+      : emit.apply(client, args),
   );
 }
 

@@ -1,9 +1,10 @@
 /** The observable result of a schedule, which the default check compares with that of serial executions. */
-import type { GrantedLocks } from '../runtime/granted-locks.ts';
+
 import { compareBytes } from '../../../base/bytes.ts';
 import type { RowChange } from '../database/row-changes.ts';
 import { type FinalData, type KeySnapshot, readFinalData } from '../redis/final-data.ts';
 import { type Actor, isLastingWrite, type Step, type Write } from '../runtime/actor.ts';
+import type { GrantedLocks } from '../runtime/granted-locks.ts';
 import type { Execution } from '../schedule/execution.ts';
 import type { Move } from '../schedule/move.ts';
 import type { Sandbox } from '../schedule/sandbox.ts';
@@ -67,9 +68,7 @@ export async function captureOutcome(
   const calls = actors
     .flatMap((actor) => actor.writes)
     .filter(({ kind }) => kind !== 'query' || !databases.rowsReflectAllWrites);
-  const refusalKinds = actors.map((actor) =>
-classifyResult(actor, runtime.locks, refused)
-  );
+  const refusalKinds = actors.map((actor) => classifyResult(actor, runtime.locks, refused));
   // The reads of a caller that was certainly refused are taken to be only reads.
   const possibleWrites = actors.flatMap(({ possibleWrites: own, index }) =>
     own.filter(({ kind }) => kind !== 'presumed read' || (refusalKinds[index] ?? 'guessed') === 'guessed'),
@@ -123,7 +122,11 @@ function findStaleWriter(steps: readonly Step[], { losses }: GrantedLocks): numb
   return own.some((step) => isLastingWrite(step, loss.actor.writes, lockKeys)) ? loss.actor.index : undefined;
 }
 
-function classifyResult(actor: Actor, locks: GrantedLocks, refused: ((result: unknown) => unknown) | undefined): RefusalKind {
+function classifyResult(
+  actor: Actor,
+  locks: GrantedLocks,
+  refused: ((result: unknown) => unknown) | undefined,
+): RefusalKind {
   if (actor.callOutcome === undefined || !formatActorResult(actor)) return undefined;
   const kind = classifyRefusal(actor.callOutcome, refused);
   // No lock explains the failure of a caller that takes none, such as a reader that sees half-written data.

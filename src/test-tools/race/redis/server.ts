@@ -115,11 +115,17 @@ export class RedisServer {
 
   #recordAccesses(command: Command, argv: Argv, request: Request): void {
     if (command.group === 'scripting') return;
-    const tests = createsOnlyIfMissing(command, argv) || (request.command?.group === 'scripting' && (command.mask & FLAGS.readonly) !== 0);
+    const tests =
+      createsOnlyIfMissing(command, argv) ||
+      (request.command?.group === 'scripting' && (command.mask & FLAGS.readonly) !== 0);
     for (const key of this.listKeys(argv)) {
       const location = { db: this.engine.core.executor.ctx.db.index, key };
       const exists = this.hasKey(location);
-      const access = this.#accessByKey.get(resourceName(location)) ?? { location, hasExisted: exists, isTested: false };
+      const access = this.#accessByKey.get(resourceName(location)) ?? {
+        location,
+        hasExisted: exists,
+        isTested: false,
+      };
       this.#accessByKey.set(resourceName(location), access);
       access.isTested ||= tests && exists === access.hasExisted;
     }
@@ -165,7 +171,9 @@ export class RedisServer {
   /** Whether a step has run outside every job queue while one of them had several active jobs. */
   overlapsAnotherJob({ reads, writes }: Footprint): boolean {
     return (
-      reads.size + writes.size > 0 && ![...reads, ...writes].some((name) => this.isQueueKey(name)) && this.hasSeveralActiveJobs
+      reads.size + writes.size > 0 &&
+      ![...reads, ...writes].some((name) => this.isQueueKey(name)) &&
+      this.hasSeveralActiveJobs
     );
   }
 
@@ -242,7 +250,8 @@ export class RedisServer {
     this.onKeyAccesses?.([...this.#accessByKey.values()]);
     this.#accessByKey.clear();
     const { locks } = this.#runtime;
-    if (locks.tokens.size > 0 && runsLockScript(request.argv)) for (const name of own.potentialWrites) locks.ownResources.add(name);
+    if (locks.tokens.size > 0 && runsLockScript(request.argv))
+      for (const name of own.potentialWrites) locks.ownResources.add(name);
     const hasWritten = this.writeCount !== writeCount || reply === undefined;
     if (this.#replica !== undefined) footprint[hasWritten ? 'writes' : 'reads'].add(REPLICATION_RESOURCE);
     for (const name of own.reads) footprint.reads.add(name);

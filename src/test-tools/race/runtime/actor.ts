@@ -159,9 +159,14 @@ export class Step {
 }
 
 /** Whether a step has changed something other than a lock, and wasn't rolled back. */
-export function isLastingWrite(step: Step, remaining: readonly Write[], lockKeys: readonly string[]): boolean {
+export function isLastingWrite(
+  step: Step,
+  remaining: readonly Write[],
+  lockKeys: readonly string[],
+): boolean {
   const { hasWritten, operations, write, footprint } = step;
-  if (!hasWritten || operations[0]?.lockRole !== undefined || (write && !remaining.includes(write))) return false;
+  if (!hasWritten || operations[0]?.lockRole !== undefined || (write && !remaining.includes(write)))
+    return false;
   return [...footprint.writes].some((name) => !lockKeys.includes(name));
 }
 
@@ -285,8 +290,8 @@ export class Actor {
   }
 
   get isRunningCheck(): boolean {
- return [...this.openCalls].some(({ isHidden }) => isHidden);
-}
+    return [...this.openCalls].some(({ isHidden }) => isHidden);
+  }
 
   /** Whether the actor is waiting for no operation and no message. It may be sleeping. */
   get isIdle(): boolean {

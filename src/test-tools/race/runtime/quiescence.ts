@@ -95,7 +95,8 @@ export class Quiescence {
       // A wait that is still going on may turn out to be a sleep, and then says nothing about slow operations.
       // Neither does a fence's check, which consists of several queries.
       includesCheck ||= silent.some(({ isRunningCheck }) => isRunningCheck);
-      if (isAlone && silent.length === 0 && !includesCheck) this.#slowestWaitMs = Math.max(this.#slowestWaitMs, waitedMs);
+      if (isAlone && silent.length === 0 && !includesCheck)
+        this.#slowestWaitMs = Math.max(this.#slowestWaitMs, waitedMs);
       isAlone = silent.length > 0 && !this.mayBeBlockedByOtherCaller(silent, actors);
       if (waitedMs >= UNREFERENCED_SLEEP_WAIT_MS && this.#detectUnreferencedSleep(silent)) return;
       const undecided = silent.filter(

@@ -93,7 +93,7 @@ export function isFault(move: Move): boolean {
 }
 
 export function losesLock(moves: readonly Pick<Move, 'kind'>[]): boolean {
- return moves.some(({ kind }) => kind === 'lost lock');
+  return moves.some(({ kind }) => kind === 'lost lock');
 }
 
 /** Returns the caller that a move starts or advances, if any. */

@@ -71,7 +71,8 @@ class ReplayStrategy implements Strategy {
     this.#nextMoveIndex++;
     const move = this.#toMove(replayMove, execution);
     if (typeof move !== 'string') return move;
-    if (replayMove.kind === 'step' && !postponed && execution.actors[replayMove.caller]?.isRunningCheck) this.#postponedStep = replayMove;
+    if (replayMove.kind === 'step' && !postponed && execution.actors[replayMove.caller]?.isRunningCheck)
+      this.#postponedStep = replayMove;
     else this.mismatchReason = move;
     return this.choose(moves, execution);
   }

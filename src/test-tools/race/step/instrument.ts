@@ -167,7 +167,11 @@ export class StepInstrumenter {
       if (!isAsync) return this.#callAndDetectAsync(actor, target, { name, args, invoke });
       const tracked = (given: readonly unknown[]) => {
         const { sql } = describeCall(name, args);
-        this.#transactions.track(actor, owner, { sql, owner: target.queueOwner, rollBack: () => invoke(['ROLLBACK']) });
+        this.#transactions.track(actor, owner, {
+          sql,
+          owner: target.queueOwner,
+          rollBack: () => invoke(['ROLLBACK']),
+        });
         return invoke(given);
       };
       return this.#scheduleCall(actor, target, { name, args, invoke: tracked });

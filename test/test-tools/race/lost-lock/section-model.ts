@@ -14,7 +14,24 @@ export const PROGRAM = fc
   .tuple(
     fc.shuffledSubarray(['x', 'y', 'e', 'n', 'n'], { minLength: 5 }),
     fc.boolean(),
-    fc.constantFrom('F', 'F', 'G', 'G', 'cF', 'Fi', 'Gni', 'iF', 'Fci', 'GY', 'FxG', 'GyY', 'XY', 'cX', 'i', 'ici'),
+    fc.constantFrom(
+      'F',
+      'F',
+      'G',
+      'G',
+      'cF',
+      'Fi',
+      'Gni',
+      'iF',
+      'Fci',
+      'GY',
+      'FxG',
+      'GyY',
+      'XY',
+      'cX',
+      'i',
+      'ici',
+    ),
     fc.stringMatching(/^n{0,3}$/),
   )
   .map(([reads, entersFirst, writes, padding]) => {
@@ -59,8 +76,15 @@ function runStep(state: State, index: number): void {
 }
 
 function listFinalStates(programs: readonly Program[], canLoseLock: boolean): readonly State[] {
-  const callers = programs.map((each) => ({ rest: `(${each})`, token: 0, seen: { x: 0, y: 0 }, hasFailed: false }));
-  const states = new Set([JSON.stringify({ callers, data: { x: 0, y: 0, z: 0 }, mark: 0, hasFault: !canLoseLock })]);
+  const callers = programs.map((each) => ({
+    rest: `(${each})`,
+    token: 0,
+    seen: { x: 0, y: 0 },
+    hasFailed: false,
+  }));
+  const states = new Set([
+    JSON.stringify({ callers, data: { x: 0, y: 0, z: 0 }, mark: 0, hasFault: !canLoseLock }),
+  ]);
   for (const text of states) {
     const state: State = JSON.parse(text);
     const branch = (change: (next: State) => void) => {
@@ -69,7 +93,8 @@ function listFinalStates(programs: readonly Program[], canLoseLock: boolean): re
       states.add(JSON.stringify(next));
     };
     for (const [index, { rest }] of state.callers.entries()) {
-      if (rest !== '' && (rest[0] !== '(' || state.owner === undefined)) branch((next) => runStep(next, index));
+      if (rest !== '' && (rest[0] !== '(' || state.owner === undefined))
+        branch((next) => runStep(next, index));
       if (state.hasFault || state.owner !== index || rest === ')') continue;
       for (const isNoticed of [true, false])
         branch((next) => {
@@ -78,12 +103,15 @@ function listFinalStates(programs: readonly Program[], canLoseLock: boolean): re
         });
     }
   }
-  return [...states].map((text): State => JSON.parse(text)).filter((each) => each.callers.every(({ rest }) => rest === ''));
+  return [...states]
+    .map((text): State => JSON.parse(text))
+    .filter((each) => each.callers.every(({ rest }) => rest === ''));
 }
 
 /** Whether two callers can end up with data that no serial execution has, with or without a call that has failed. */
 export function hasBug(program: Program): boolean {
-  const listSerialData = (programs: readonly Program[]) => listFinalStates(programs, false).map(({ data }) => JSON.stringify(data));
+  const listSerialData = (programs: readonly Program[]) =>
+    listFinalStates(programs, false).map(({ data }) => JSON.stringify(data));
   return listFinalStates([program, program], true).some(({ callers, data }) => {
     const successful = callers.map(({ hasFailed }) => (hasFailed ? '' : program));
     return ![[program, program], successful].flatMap(listSerialData).includes(JSON.stringify(data));
