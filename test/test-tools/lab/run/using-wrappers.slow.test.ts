@@ -54,7 +54,11 @@ const EVERYONE_LEADS: PortAdapter = {
 };
 
 it.each<[GuaranteeName, Partial<Plan['workload']>, LabAdapter]>([
-  ['once-per-period', { schedules: 1 }, broken(['now >= due_ms - tolerance_ms', 'true'])],
+  [
+    'once-per-period',
+    { schedules: 1 },
+    broken(['now >= due_ms - math.min(tolerance_ms, stored_period_ms / 4)', 'true']),
+  ],
   [
     'one-adopter',
     { transfers: 0.8 },
