@@ -141,6 +141,9 @@ function listPlans(run: SerialRun, mirror: SerialRun): readonly Strategy[] {
   const earliestLosses = losses.filter((prefix, at) => countGrants(prefix) !== countGrants(losses[at - 1]));
   const successorSteps = listStepNames(mirror, successor);
   const hasSecondPath = `${listStepNames(run, successor)}` !== `${successorSteps}`;
+  const stepsToLock = listLosses(mirror, successor)[0]?.filter(isPlainStep).length ?? 0;
+  const takeTurns = (steps: number) =>
+    steps > stepsToLock && (steps - stepsToLock) % 2 === 1 ? holder : successor;
   const thenSuccessor = (prefix: Prefix) => continueWith(prefix, () => successor);
   return [
     // The successor does all its work between two steps of the holder.
@@ -159,10 +162,7 @@ function listPlans(run: SerialRun, mirror: SerialRun): readonly Strategy[] {
     ),
     ...listOvertakings(mirror).map((prefix) => continueWith([...(losses[0] ?? []), ...prefix], () => holder)),
     // They take turns, at each distance, once the successor has reached its lock.
-    ...losses.map((prefix) => {
-      const lead = listLosses(mirror, successor)[0]?.filter(isPlainStep).length ?? 0;
-      return continueWith(prefix, (steps) => (steps > lead && (steps - lead) % 2 === 1 ? holder : successor));
-    }),
+    ...losses.map((prefix) => continueWith(prefix, takeTurns)),
     // The holder's request still runs after a pause. It may then stop halfway, or clean up after its successor's work.
     ...listLosses(run, holder, true).map((prefix) =>
       continueWith(prefix, (steps) => (steps === 0 ? holder : successor)),
