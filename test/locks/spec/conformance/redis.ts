@@ -20,12 +20,13 @@ local function on_clock(call)
       local at = call('PEXPIRETIME', ...)
       return at < 0 and at or at - ${OFFSET_MS} - now
     end
-    local reply = call(name, ...)
-    local is_set = name == 'SET' and args[#args - 1] == 'PX' and reply and reply.ok
-    if is_set or (name == 'PEXPIRE' and reply == 1) then
-      server.call('PEXPIREAT', args[1], string.format('%.0f', now + args[#args] + ${OFFSET_MS}))
-    end
-    return reply
+    -- A short TTL must not reach the server even briefly: PEXPIRE deletes the key if that much real time passes during
+    -- the command. An invalid one is passed on, for the server to refuse.
+    local is_set = name == 'SET' and args[#args - 1] == 'PX'
+    if not ((is_set or name == 'PEXPIRE') and string.match(args[#args], '^[1-9]%d*$')) then return call(name, ...) end
+    args[#args] = string.format('%.0f', now + args[#args] + ${OFFSET_MS})
+    if is_set then args[#args - 1] = 'PXAT' end
+    return call(is_set and name or 'PEXPIREAT', unpack(args))
   end
 end
 local redis = {
