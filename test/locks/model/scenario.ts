@@ -62,6 +62,7 @@ const VARIANTS: readonly (readonly [ScenarioName, string, Partial<Outline>])[] =
   ],
   ['one server, every loss of data', 'no OBJECT', { identity: 'info', quick: [0, 1, 0, 1] }],
   ['replica, failback', 'INFO only outside scripts', { identity: 'outside' }],
+  ['replica, failback without INFO', 'both records dated in the same millisecond', { clocksMs: [] }],
   ['replica, failback with a full resync', 'INFO only outside scripts', { identity: 'outside' }],
   ['replica, failback with a full resync', 'no OBJECT', { identity: 'info' }],
   ['replica, failback with a full resync', 'no INFO', { identity: 'witness' }],

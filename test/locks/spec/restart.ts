@@ -265,8 +265,11 @@ export function check(server: Server, knowledge: Knowledge): Reply {
   const [reason] = reasons.concat(takeover ?? []).sort((a, b) => b.sinceMs - a.sinceMs);
   const why = reason?.why;
   // A new record is dated too, in case another client knows of a loss.
-  const sinceMs = reason?.sinceMs ?? sinceNoticed(server, now, knowledge);
+  const datedMs = reason?.sinceMs ?? sinceNoticed(server, now, knowledge);
   const graceMs = Math.max(client.graceMs, record.grace ?? 0);
+  // Without INFO, a copy is dated after its original, unless the clock is behind by more than the grace period.
+  const originalMs = now.id === '' && change !== 'none' ? (record.since ?? 0) : 0;
+  const sinceMs = originalMs <= datedMs + graceMs ? Math.max(datedMs, originalMs + 1) : datedMs;
   const wasWaiting = (record.until ?? 0) > nowMs;
   const isEnded = sinceMs === record.ended && change === 'none';
   const isLengthened =

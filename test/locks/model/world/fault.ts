@@ -59,8 +59,6 @@ export function failover(run: Run, index: number, memory: Memory, oldMs: number)
   if (oldMs > OLD_MASTER_MS) run.breaks('old-master-stops');
   for (const row of state.links) if (row[index]?.to === 'master') row[index].to = 'old';
   const machine = 1 - old.machine;
-  // Without INFO, only their dates tell the two masters' records apart. A real failover takes at least a millisecond.
-  const promotionMs = setting.identity === 'witness' && machine === 1 ? 1 : 0;
   replace(
     run,
     index,
@@ -73,7 +71,7 @@ export function failover(run: Run, index: number, memory: Memory, oldMs: number)
       term: state.ids,
       epoch: state.ids,
       wasReplica: true,
-      clockMs: (setting.clocksMs[machine === 0 ? index : setting.servers] ?? 0) + promotionMs,
+      clockMs: setting.clocksMs[machine === 0 ? index : setting.servers] ?? 0,
     },
     oldMs,
   );
