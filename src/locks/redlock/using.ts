@@ -2,6 +2,7 @@
 import { isError } from '../../base/error.ts';
 import type { Timer, World } from '../../base/world.ts';
 import { LockLost } from './error.ts';
+import { walkCauseChain } from './failure/cause-chain.ts';
 import type { HeldLock } from './hold/held-lock.ts';
 import { lockScopes } from './hold/scope.ts';
 import { LOCK_LOSS_GRACE_MS } from './hold/supervisor.ts';
@@ -20,8 +21,6 @@ const RESTART_RESERVE_MS = 6_500;
 /** A shorter lock does without the reserve, instead of being renewed before this fraction has passed. */
 const MIN_EXTEND_AFTER_FRACTION = 0.25;
 const MIN_RENEWAL_DELAY_MS = 5;
-/** How many levels of `error.cause` are followed to find the end of the chain. */
-const MAX_CAUSE_DEPTH = 16;
 
 /** Renews a lock until it is lost or the returned function is called. */
 export function startRenewal(held: HeldLock, world: World): () => void {
@@ -109,14 +108,10 @@ export function withLockScope<T>(callback: LockCallback<T>): (lock: Lock) => Pro
  * both errors.
  */
 function addCause(error: unknown, loss: unknown): void {
-  let last = error;
-  for (let depth = 0; depth < MAX_CAUSE_DEPTH && isError(last); depth++) {
-    if (last === loss) return;
-    if (last.cause !== undefined) {
-      last = last.cause;
-      continue;
-    }
-    Reflect.set(last, 'cause', loss);
+  for (const each of walkCauseChain(error)) {
+    if (!isError(each) || each === loss) return;
+    if (each.cause !== undefined) continue;
+    Reflect.set(each, 'cause', loss);
     return;
   }
 }

@@ -4,6 +4,7 @@
  */
 import { isError } from '../../../../base/error.ts';
 import { LockLost, LockUnavailable } from '../../error.ts';
+import { walkCauseChain } from '../../failure/cause-chain.ts';
 import type { Supervision } from '../../hold/supervisor.ts';
 import type { Lock } from '../../lock.ts';
 import type { LockHost } from '../../lock-host.ts';
@@ -13,7 +14,6 @@ import { TransactionLog } from './transaction-log.ts';
 
 /** In a failover, holders on two masters replace each other's entries. With shorter delays, neither has time to finish. */
 const BACKOFF: Backoff = { baseMs: 400, capMs: 10_000 };
-const MAX_CAUSE_DEPTH = 16;
 
 export interface FencedCall<Entry, T> {
   readonly retries: number;
@@ -99,8 +99,10 @@ class Attempt<Entry, T> {
 
   #classifyFailure(error: unknown): Outcome<T> {
     if (this.#log.isUncertain) return this.#reportUnknown('may have committed, or may still commit', error);
+    // Look at the causes too, because Node's timers and streams, for example, wrap the reason of a signal.
     const isInterrupted =
-      this.#log.failure?.kind === 'refused' || listCauses(error).some((cause) => this.#isInterruption(cause));
+      this.#log.failure?.kind === 'refused' ||
+      [...walkCauseChain(error)].some((cause) => this.#isInterruption(cause));
     // These errors tell the caller that nothing was written, so those of a nested call must not escape either.
     const deniesWrites =
       isInterrupted || [StaleToken, LockLost, LockUnavailable].some((type) => error instanceof type);
@@ -140,12 +142,4 @@ class Attempt<Entry, T> {
     const reason = this.#supervision.findStopReason();
     if (reason !== undefined) throw reason;
   }
-}
-
-/** Returns an error and its causes. Node's timers and streams, for example, wrap the reason of a signal. */
-function listCauses(error: unknown): readonly unknown[] {
-  const causes: unknown[] = [];
-  for (let each = error; each !== undefined && causes.length < MAX_CAUSE_DEPTH; each = Object(each).cause)
-    causes.push(each);
-  return causes;
 }
