@@ -138,6 +138,7 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
     "only delays releases after a drain has timed out, because one Redlock's callback can be nested in another's lock",
   'locks/redlock/hold/scope.ts lockScopes':
     'the async context, in which each Redlock only looks for its own locks',
+  'locks/node-redlock/error.ts reasonsByError': 'one entry for each error with a reason, held weakly',
   'locks/node-redlock/plain-quorum.ts known': "one entry for each set of the user's clients, held weakly",
   'client/connection-watch.ts watchesByClient':
     "one entry for each of the user's clients, shared by all locks",

@@ -97,20 +97,30 @@ export class UnconfirmedReleaseError extends Error {
   }
 }
 
+const NO_QUORUM_MESSAGE = 'The operation was unable to achieve a quorum during its retry window.';
+
+/** Stored outside the errors, so that they have the same properties as those of the `redlock` package. */
+const reasonsByError = new WeakMap<ExecutionError, string>();
+
 /** @param reason the sentences that follow redlock's own message */
 export function createNoQuorumError(
   attempts: readonly ExecutionStats[],
   cause?: unknown,
   reason = '',
 ): ExecutionError {
-  return new ExecutionError(
+  const error = new ExecutionError(
     NO_QUORUM_MESSAGE + reason,
     attempts.map((stats) => Promise.resolve(stats)),
     cause === undefined ? undefined : { cause },
   );
+  if (reason !== '') reasonsByError.set(error, reason);
+  return error;
 }
 
-export const NO_QUORUM_MESSAGE = 'The operation was unable to achieve a quorum during its retry window.';
+/** Converts an error to that of redlock 4. It gets a new message, but keeps the reason that `createNoQuorumError` was given. */
+export function toLockError(cause: ExecutionError, message: string): LockError {
+  return new LockError(message + (reasonsByError.get(cause) ?? ''), cause.attempts.length, { cause });
+}
 
 /** Returns the reason for `createNoQuorumError` if a grace period has caused the failure, and otherwise an empty string. */
 export function describeGrace(verdicts: readonly Verdict[], setup: GraceSetup): string {

@@ -8,8 +8,8 @@ import {
   ExecutionError,
   type ExecutionResult,
   type ExecutionStats,
-  LockError,
-  NO_QUORUM_MESSAGE,
+  type LockError,
+  toLockError,
 } from './error.ts';
 import type { FullSettings, Settings } from './settings.ts';
 
@@ -256,10 +256,7 @@ export function extendLock4(redlock: LockOwner, old: Lock4, ttl: number, callbac
 export function asLockError<T>(promise: Promise<T>, messageOf: (attempts: number) => string): Promise<T> {
   return promise.catch((cause: unknown) => {
     if (!(cause instanceof ExecutionError)) throw cause;
-    const advice = cause.message.startsWith(NO_QUORUM_MESSAGE)
-      ? cause.message.slice(NO_QUORUM_MESSAGE.length)
-      : '';
-    throw new LockError(messageOf(cause.attempts.length) + advice, cause.attempts.length, { cause });
+    throw toLockError(cause, messageOf(cause.attempts.length));
   });
 }
 
