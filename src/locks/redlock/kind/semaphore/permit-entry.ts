@@ -4,7 +4,7 @@
  * takes an offer over. All other offers are released, which passes them to the next waiter.
  */
 import type { NewClaim } from '../../core/request.ts';
-import { parseHandOver } from '../../core/vote.ts';
+import { type HandOver, parseHandOver } from '../../core/vote.ts';
 import type { RoundRunner, RoundTerms } from '../../voting/round-runner.ts';
 import type { Caller, SharedServices } from '../../wait/caller.ts';
 import { inboxChannelOf, type LockQueue, QueueEntry, type QueueEntryParams } from '../../wait/queue-entry.ts';
@@ -53,7 +53,11 @@ export class PermitEntry extends QueueEntry {
   }
 
   override onMessage(message: string, instance: number): void {
-    const offer = parseHandOver(message);
+    this.#handleMessage(message, instance, parseHandOver(message));
+  }
+
+  /** @param offer the permit that the message offers, or undefined if it only tells the caller to retry */
+  #handleMessage(message: string, instance: number, offer: HandOver | undefined): void {
     if (offer === undefined) super.onMessage(message, instance);
     else if (offer.value === this.lastRound?.claim.value) this.addGrant(instance, offer);
     else this.services.onOrphanedGrant(this.#permits.keysOf(offer.slot ?? 0), message, instance);
@@ -91,11 +95,8 @@ export class PermitEntry extends QueueEntry {
     const inboxes = Array.from({ length }, (_, slot) =>
       inboxChannelOf(permits.keysOf(slot), this.params.client),
     );
-    const onMessage = (message: string, instance: number, inbox: string) => {
-      // Older releases announce a reservation with just `try`, so assume that it is for the last request.
-      const grant = message === 'try' && this.lastRound ? `${this.lastRound.claim.value} 0 0` : message;
-      this.onMessage(parseHandOver(grant) ? `${grant} ${inboxes.indexOf(inbox)}` : message, instance);
-    };
+    const onMessage = (message: string, instance: number, inbox: string) =>
+      this.#handleMessage(message, instance, this.#parseOlderOffer(message, inboxes.indexOf(inbox)));
     this.#olderInboxes = releaseFeed.subscribe(
       inboxes,
       { onMessage, onMissedMessages: this.params.wake },
@@ -104,6 +105,15 @@ export class PermitEntry extends QueueEntry {
     );
     await this.#olderInboxes.ready(this.params.ttlMs);
     return true;
+  }
+
+  /** Parses a message from version 0.8 or earlier. @param slot the permit on whose channel the message has arrived */
+  #parseOlderOffer(message: string, slot: number): HandOver | undefined {
+    // Those versions announce a reservation with just `try`, so assume that it is for the last request.
+    if (message === 'try' && this.lastRound !== undefined)
+      return { value: this.lastRound.claim.value, token: 0, waitedMs: 0, slot };
+    const offer = parseHandOver(message);
+    return offer && { ...offer, slot: offer.slot ?? slot };
   }
 
   /** Releases the permits, other than `keptSlot`, that instances have offered to the last request or may have. */
