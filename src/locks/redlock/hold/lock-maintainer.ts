@@ -43,6 +43,11 @@ export interface MaintainedLock extends GrantOwner {
   markLost(verdicts: readonly Verdict[]): void;
 }
 
+/** A polling lock confirms itself periodically. A resting one relies on another lock's polls (see lock-watcher.ts). */
+type Role =
+  | { readonly kind: 'polling'; readonly watch: RecordWatch }
+  | { readonly kind: 'resting'; readonly watch: RecordWatch; readonly link: Link<WatchedLock> };
+
 export class LockMaintainer implements WatchedLock {
   /** Only this class sets it. */
   hasCopiedToSpares = false;
@@ -54,9 +59,8 @@ export class LockMaintainer implements WatchedLock {
   #verifiedAtMs = Number.NEGATIVE_INFINITY;
   /** The pending retry of each instance's copy. */
   #copyTimers: (Timer | undefined)[] | undefined;
-  /** Set from the first poll on. The lock is then either polling or resting. */
-  #watch: RecordWatch | undefined;
-  #restingLink: Link<WatchedLock> | undefined;
+  /** Undefined until the first poll is due, and again after `stop`. */
+  #role: Role | undefined;
 
   constructor(context: QuorumContext, watcher: LockWatcher, lock: MaintainedLock) {
     this.#context = context;
@@ -104,9 +108,9 @@ export class LockMaintainer implements WatchedLock {
     this.#timer = settings.world.setTimer(() => this.#onPollDue(), intervalMs);
   }
 
-  startPolling(): void {
-    const watch = this.#watch as RecordWatch;
-    this.#leaveResting();
+  startPolling(watch: RecordWatch): void {
+    if (this.#role?.kind === 'resting') watch.resting.remove(this.#role.link);
+    this.#role = { kind: 'polling', watch };
     this.#watcher.addPoller(watch);
     // This lock may be taking over from one that another caller has released.
     this.#lock.asyncContext.runInAsyncScope(() => this.#poll());
@@ -146,8 +150,12 @@ export class LockMaintainer implements WatchedLock {
         const vote = parseExtensionVote(answer);
         unanswered[index] = 0;
         verdicts[index] = { instance: batcher.instance.name, ...vote };
-        if (this.#watch)
-          this.#watcher.onAnswer(this.#watch, index, vote.kind === 'down' ? undefined : graceEndIn(answer));
+        if (this.#role)
+          this.#watcher.onAnswer(
+            this.#role.watch,
+            index,
+            vote.kind === 'down' ? undefined : graceEndIn(answer),
+          );
         // Until a quorum of instances reports that they no longer have the lock, no other client can acquire it.
         const isLost = verdicts.filter(({ kind }) => kind === 'lost').length >= quorum.votes;
         // A renewal outdates the earlier answers, because those instances may have got a copy since.
@@ -160,12 +168,12 @@ export class LockMaintainer implements WatchedLock {
   }
 
   stop(): void {
-    const watch = this.#watch;
+    const role = this.#role;
     this.#timer?.cancel();
     if (this.#copyTimers !== undefined) for (const timer of this.#copyTimers) timer?.cancel();
-    if (this.#restingLink !== undefined) this.#leaveResting();
-    else if (watch !== undefined) this.#watcher.removePoller(watch);
-    this.#watch = undefined;
+    if (role?.kind === 'resting') role.watch.resting.remove(role.link);
+    else if (role?.kind === 'polling') this.#watcher.removePoller(role.watch);
+    this.#role = undefined;
   }
 
   /** With `restart: 'nothing'` there is nothing to reclaim, so only a holder that is listening needs to ask. */
@@ -178,18 +186,18 @@ export class LockMaintainer implements WatchedLock {
   #onPollDue(): void {
     this.#timer = undefined;
     if (!this.#lock.isHeld) return;
-    if (this.#watch !== undefined && this.#restingLink === undefined) this.#poll();
+    if (this.#role?.kind === 'polling') this.#poll();
     else this.#pollOrRest();
   }
 
   #pollOrRest(): void {
     const { holder, isWatched, askedAtMs } = this.#lock;
-    const watch = (this.#watch ??= this.#watcher.watchOf(holder.deadline.claim));
+    const watch = this.#role?.watch ?? this.#watcher.watchOf(holder.deadline.claim);
     if (isWatched || this.#watcher.needsPoller(watch)) {
-      this.startPolling();
+      this.startPolling(watch);
       return;
     }
-    this.#restingLink ??= watch.resting.add(this);
+    this.#role ??= { kind: 'resting', watch, link: watch.resting.add(this) };
     // A grace period that was found before this lock began to rest may still concern it.
     if (watch.graceFoundAtMs >= askedAtMs) this.confirm();
   }
@@ -197,10 +205,5 @@ export class LockMaintainer implements WatchedLock {
   #poll(): void {
     this.schedulePoll();
     if (this.#needsConfirmations()) this.#verify();
-  }
-
-  #leaveResting(): void {
-    if (this.#restingLink !== undefined) this.#watch?.resting.remove(this.#restingLink);
-    this.#restingLink = undefined;
   }
 }

@@ -13,7 +13,7 @@ export interface WatchedLock {
   /** Confirms the lock on all servers. Returns false if it is no longer held, and sends nothing. */
   confirm(onAnswer?: (instance: number) => void): boolean;
   /** Called when the lock must stop resting. */
-  startPolling(): void;
+  startPolling(watch: RecordWatch): void;
 }
 
 /** The locks that share a record, which on a cluster are those of one hash slot. */
@@ -67,7 +67,8 @@ export class LockWatcher {
     // A lock that has expired ends as soon as it polls, which calls this method again. Loop instead of recursing.
     if (watch.isReplacingPoller) return;
     watch.isReplacingPoller = true;
-    while (watch.resting.last !== undefined && this.needsPoller(watch)) watch.resting.last.startPolling();
+    while (watch.resting.last !== undefined && this.needsPoller(watch))
+      watch.resting.last.startPolling(watch);
     watch.isReplacingPoller = false;
     if (watch.pollerCount === 0) this.#records.delete(watch.key);
   }
