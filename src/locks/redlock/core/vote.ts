@@ -133,10 +133,11 @@ export function parseHandOver(message: string): HandOver | undefined {
   return Number.isSafeInteger(handOver.token) && handOver.waitedMs >= 0 ? handOver : undefined;
 }
 
-/** Returns the end of the grace period that an answer of extend.lua names, or an empty string. */
-export function graceEndIn(answer: unknown): string {
-  const [word, untilMs = ''] = Array.isArray(answer) ? answer : [];
-  return word === 'extended' || word === 'lost' || word === 'contested' ? untilMs : '';
+/** Returns the end of the grace period that an answer of extend.lua names, if it names one. */
+export function graceEndIn(answer: unknown): string | undefined {
+  const [word, untilMs] = Array.isArray(answer) ? answer : [];
+  const mayNameGrace = word === 'extended' || word === 'lost' || word === 'contested';
+  return mayNameGrace && untilMs !== '' ? untilMs : undefined;
 }
 
 /** Returns the value of the holder that a `held` answer names, if it names one. */

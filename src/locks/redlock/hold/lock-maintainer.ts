@@ -11,7 +11,7 @@ import type { Link } from '../../../base/structs/linked-list.ts';
 import type { Timer } from '../../../base/world.ts';
 import type { Holder } from '../core/holder.ts';
 import { instancesWithoutLock, type Round } from '../core/round.ts';
-import { graceEndIn, parseExtensionVote, parseVote } from '../core/vote.ts';
+import { graceEndIn, parseExtensionVote, parseVote, type Vote } from '../core/vote.ts';
 import type { Verdict } from '../error.ts';
 import type { AnswerListener, GrantOwner } from '../instance/request-batcher.ts';
 import type { AsyncContext } from '../scheduling/async-context.ts';
@@ -150,12 +150,7 @@ export class LockMaintainer implements WatchedLock {
         const vote = parseExtensionVote(answer);
         unanswered[index] = 0;
         verdicts[index] = { instance: batcher.instance.name, ...vote };
-        if (this.#role)
-          this.#watcher.onAnswer(
-            this.#role.watch,
-            index,
-            vote.kind === 'down' ? undefined : graceEndIn(answer),
-          );
+        this.#notifyWatcher(index, vote, graceEndIn(answer));
         // Until a quorum of instances reports that they no longer have the lock, no other client can acquire it.
         const isLost = verdicts.filter(({ kind }) => kind === 'lost').length >= quorum.votes;
         // A renewal outdates the earlier answers, because those instances may have got a copy since.
@@ -165,6 +160,12 @@ export class LockMaintainer implements WatchedLock {
       batcher.send(request, countAnswer, this.#lock);
     });
     return true;
+  }
+
+  #notifyWatcher(instance: number, vote: Vote, graceEnd: string | undefined): void {
+    if (this.#role === undefined) return;
+    if (vote.kind === 'down') this.#watcher.onFailure(this.#role.watch, instance);
+    else if (graceEnd !== undefined) this.#watcher.onGracePeriod(this.#role.watch, instance, graceEnd);
   }
 
   stop(): void {

@@ -74,14 +74,20 @@ export class LockWatcher {
   }
 
   /**
-   * Handles a server's answer to a confirmation.
-   * @param graceEnd the end of its grace period, or an empty string. After an error it is undefined, and the resting
-   * locks are reclaimed again if the server turns out to be in a grace period
+   * Called when a confirmation fails on a server. It may have been a resting lock's only attempt to reclaim itself, so the
+   * resting locks are reclaimed again if a later answer names the same grace period.
    */
-  onAnswer(watch: RecordWatch, instance: number, graceEnd: string | undefined): void {
-    if (graceEnd === '' || graceEnd === watch.graceEnds[instance]) return;
+  onFailure(watch: RecordWatch, instance: number): void {
+    watch.graceEnds[instance] = undefined;
+  }
+
+  /**
+   * Called when a confirmation finds a server in a grace period. Reclaims the resting locks, once for each period.
+   * @param graceEnd the end of the period, which identifies it
+   */
+  onGracePeriod(watch: RecordWatch, instance: number, graceEnd: string): void {
+    if (graceEnd === watch.graceEnds[instance]) return;
     watch.graceEnds[instance] = graceEnd;
-    if (graceEnd === undefined) return;
     watch.graceFoundAtMs = this.#context.settings.world.monotonicMs();
     this.#queueOf(instance).add(watch.resting.toArray());
   }
