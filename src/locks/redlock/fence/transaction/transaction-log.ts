@@ -17,6 +17,13 @@ export interface EntryOrigin {
   readonly callers: readonly TransactionLog[];
 }
 
+/** The state of a `fence.using` attempt. It can end while its callback is still running, for example at `maxHoldMs`. */
+type CallState =
+  | { readonly kind: 'running' }
+  | { readonly kind: 'ended' }
+  /** The attempt has failed with an error that guarantees that nothing was written, so no transaction may start any more. */
+  | { readonly kind: 'revoked'; readonly error: unknown };
+
 const runningCallbacks = new Scopes<TransactionLog>();
 
 /** Returns the logs of the running callbacks that the caller is inside of. */
@@ -30,8 +37,7 @@ export class TransactionLog {
   readonly #results = new Set<TransactionResult<unknown>['kind']>();
   #failure: FailedTransaction | undefined;
   #hasCallbackFinished = false;
-  #hasCallEnded = false;
-  #revocation: { readonly error: unknown } | undefined;
+  #call: CallState = { kind: 'running' };
 
   constructor(assertMayStart: () => void) {
     this.#assertMayStart = assertMayStart;
@@ -77,18 +83,18 @@ export class TransactionLog {
     return this.#failure;
   }
 
-  /** Whether the work that the callback has left running is now on its own. */
+  /** Whether both the call and its callback are over, so that this log no longer restricts entries that have outlived them. */
   get #isDetached(): boolean {
-    return this.#hasCallEnded && this.#hasCallbackFinished && this.#revocation === undefined;
+    return this.#call.kind === 'ended' && this.#hasCallbackFinished;
   }
 
   /** Refuses all further transactions, because `error` tells the caller that none will commit. */
   revoke(error: unknown): void {
-    this.#revocation = { error };
+    this.#call = { kind: 'revoked', error };
   }
 
   end(): void {
-    this.#hasCallEnded = true;
+    if (this.#call.kind === 'running') this.#call = { kind: 'ended' };
   }
 
   /** Runs the callback, and then waits for the transactions that it has left open. */
@@ -102,7 +108,7 @@ export class TransactionLog {
   }
 
   #admit(): void {
-    if (this.#revocation !== undefined) throw this.#revocation.error;
+    if (this.#call.kind === 'revoked') throw this.#call.error;
     try {
       this.#assertMayStart();
     } catch (error) {
