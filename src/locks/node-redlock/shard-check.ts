@@ -24,8 +24,8 @@ const SHARDED_PROXY_MESSAGE =
 export class ShardCheck {
   readonly #context: QuorumContext;
   readonly #verifiedNames = new Set<string>();
-  /** Only one caller at a time tries the random keys. */
-  #isProbing = false;
+  /** While `probing`, one caller tries the random keys. If that fails, the check returns to `verifying-names`. */
+  #phase: 'verifying-names' | 'probing' | 'passed' = 'verifying-names';
 
   constructor(context: QuorumContext) {
     this.#context = context;
@@ -33,7 +33,7 @@ export class ShardCheck {
 
   /** A server with hash slots only runs a script if all its keys are on one node. */
   isNeeded(name: string): boolean {
-    if (this.#verifiedNames.size > MAX_VERIFIED_NAMES || this.#verifiedNames.has(name)) return false;
+    if (this.#phase === 'passed' || this.#verifiedNames.has(name)) return false;
     return !this.#context.batchers.every(({ isSharded }) => isSharded);
   }
 
@@ -44,10 +44,10 @@ export class ShardCheck {
   async verify(name: string, held: HeldLock): Promise<void> {
     const { settings, quorum } = this.#context;
     const { claim, resources } = held;
-    const isLast = this.#verifiedNames.size === MAX_VERIFIED_NAMES && !this.#isProbing;
-    if (isLast) this.#isProbing = true;
+    const isProbe = this.#phase === 'verifying-names' && this.#verifiedNames.size === MAX_VERIFIED_NAMES;
+    if (isProbe) this.#phase = 'probing';
     const random = Array.from(
-      { length: isLast ? PROBE_KEY_COUNT : 0 },
+      { length: isProbe ? PROBE_KEY_COUNT : 0 },
       () => settings.prefix + settings.world.randomName(8),
     );
     // Extending a lock to its remaining time only reads it.
@@ -57,9 +57,9 @@ export class ShardCheck {
         RoundRunner.runConfirmation(this.#context, { ...request, firstKey }),
       ),
     );
-    if (isLast) this.#isProbing = false;
     const verdicts = rounds.find(({ isWon }) => !isWon)?.verdicts;
-    if (verdicts === undefined && (isLast || this.#verifiedNames.size < MAX_VERIFIED_NAMES))
+    if (isProbe) this.#phase = verdicts === undefined ? 'passed' : 'verifying-names';
+    else if (verdicts === undefined && this.#verifiedNames.size < MAX_VERIFIED_NAMES)
       this.#verifiedNames.add(name);
     const grants = held.winningRound.verdicts;
     if (!held.isHeld) {
