@@ -1,7 +1,10 @@
 /**
  * Tells a taken lock from a *split vote*, in which each contender gets a few servers and nobody wins. A refusal alone
  * doesn't show which it is, least of all while a server is down. So a contender that got any votes backs off and retries
- * until it wins or has found a holder. One that got none may leave, because those that did won't.
+ * until it wins or has found a holder. One that got no votes may report the lock as taken: even if nobody holds it yet, the
+ * contenders that did get votes keep trying.
+ *
+ * A *rival* is the lock value that a server names when it refuses. It belongs either to the holder or to another contender.
  */
 import { isQuorum } from '../core/quorum.ts';
 import { isContended, type Verdict } from '../error.ts';
@@ -10,7 +13,10 @@ import type { QuorumContext } from '../voting/quorum-context.ts';
 import type { RoundRunner } from '../voting/round-runner.ts';
 import { MAX_POLL_INTERVAL_MS } from './retry.ts';
 
-/** A rival that is seen in this many rounds holds the lock. This matters on a manual clock, on which it doesn't age. */
+/**
+ * A rival that is seen in this many rounds is assumed to hold the lock. Usually its age shows that, but on a manual clock no
+ * time may pass between the rounds.
+ */
 const MAX_SIGHTINGS = 8;
 
 interface Sighting {
@@ -44,14 +50,14 @@ export class SplitVotes {
   }
 
   /**
-   * Sets how many more times the caller may doubt a refusal that names no rival. Contenders for a fair lock's tickets, or for a
-   * transferred lock, can only tell a split vote from a defeat by asking again.
+   * Sets how many more times the caller may ask again after a refusal that names no rival. Contenders for a fair lock's tickets,
+   * or for a transferred lock, have no other way to find out whether the votes were split or somebody else has won.
    */
   allowRechecks(count: number): void {
     this.#rechecksLeft = count;
   }
 
-  /** Returns false if there was none left. */
+  /** Uses up one of the attempts that `allowRechecks` has allowed. Returns false if there was none left. */
   spendRecheck(): boolean {
     if (!this.hasRechecksLeft) return false;
     this.#rechecksLeft--;
@@ -59,8 +65,9 @@ export class SplitVotes {
   }
 
   /**
-   * Whether a lost round is worth hearing out. One refusal and one failure lose a round on three servers, but only the third
-   * answer shows whether the rival holds the lock. Nobody would advance a manual clock for that wait.
+   * Whether to wait for the remaining answers of a round that is already lost. One refusal and one failure lose a round on three
+   * servers, but only the third answer shows whether the rival holds the lock. On a manual clock the caller doesn't wait,
+   * because the wait would only time out if the test advanced that clock.
    */
   needsMoreAnswers({ rivalValues: { length }, expectsAnswer }: RoundRunner): boolean {
     const { quorum, settings } = this.#context;
@@ -79,6 +86,7 @@ export class SplitVotes {
 
   /** Records a lost round. */
   recordRound(runner: RoundRunner, verdicts: readonly Verdict[]): void {
+    // Break the tie by the order of the servers: the contender that got the first working server goes first.
     const first = verdicts.find(({ kind }) => kind === 'granted' || kind === 'held');
     this.#hadGrant = countOf(verdicts, 'granted') > 0;
     const goesFirst = first?.kind === 'granted' || !this.#hadGrant;
@@ -106,7 +114,8 @@ export class SplitVotes {
   #isSplit(runner: RoundRunner, verdicts: readonly Verdict[]): boolean {
     const { quorum } = this.#context;
     const [grants, rivals] = [countOf(verdicts, 'granted'), runner.rivalValues];
-    // The grants weren't enough because some were lost again, or came too late for the round's token.
+    // No server has named a rival. Another round can still win if some servers granted the lock while others reported it as
+    // lost, or if a quorum granted it in time but didn't agree on the fencing token.
     if (rivals.length === 0)
       return (
         grants > 0 &&
