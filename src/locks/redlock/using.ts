@@ -89,7 +89,7 @@ export function runWhileHeld<T>(lock: Lock, world: World, callback: (lock: Lock)
       stopWatching();
     };
     const onError = (error: unknown) => {
-      if (isGivenUp && held.lossError !== undefined) held.lossError.cause ??= error;
+      if (isGivenUp && held.lossError !== undefined) addLateCause(held.lossError, error);
       else if (held.signal.aborted && !held.isTransferred) addCause(error, held.signal.reason);
       reject(error);
       stopWatching();
@@ -101,6 +101,11 @@ export function runWhileHeld<T>(lock: Lock, world: World, callback: (lock: Lock)
 /** Wraps a user's callback, so that calls from inside it can be recognised (see hold/scope.ts). */
 export function withLockScope<T>(callback: LockCallback<T>): (lock: Lock) => Promise<T> {
   return (lock) => lockScopes.run(lock.held, () => callback(lock));
+}
+
+/** Keeps the error of a callback that has outlasted its call, unless that is the loss itself or wraps it. */
+function addLateCause(loss: Error, error: unknown): void {
+  if (![...walkCauseChain(error)].includes(loss)) loss.cause ??= error;
 }
 
 /**

@@ -164,6 +164,26 @@ it('a lost lock is reported at the end of the chain of causes of the error that 
   expect(inner.cause).toBeInstanceOf(LockLost);
 });
 
+it.each<[string, (loss: unknown) => unknown, boolean]>([
+  ['the loss itself', (loss) => loss, false],
+  ['an error that wraps the loss', (cause) => new Error('aborted', { cause }), false],
+  ['another error', () => new Error('late'), true],
+])("a LockLost doesn't become its own cause if the callback later throws %s", async (_, errorOf, isKept) => {
+  const { trueClock, pod } = serviceFixture();
+  let fail = (_error: unknown) => {};
+  const work = pod().using('job', { ttlMs: 1_000, maxHoldMs: 1_000 }, () =>
+    new Promise((_resolve, reject) => {
+      fail = reject;
+    }),
+  );
+  const { value: loss } = await advanceUntilSettled(trueClock, work, 100);
+  expect(loss).toBeInstanceOf(LockLost);
+  const error = errorOf(loss);
+  fail(error);
+  await flushPending();
+  expect((loss as LockLost).cause).toBe(isKept ? error : undefined);
+});
+
 it("the redlock-compatible using() aborts its signal at once if a subclass's acquire returns an expired lock", async () => {
   const { trueClock, pod } = dropInFixture();
   const redlock = pod();
