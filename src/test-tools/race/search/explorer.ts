@@ -37,7 +37,7 @@ import {
 import { type Collision, findCollision } from './same-millisecond.ts';
 import { createLateReplyStrategy, splitsInitialOperations } from './shared-connection.ts';
 import { dropCallers, removeContextSwitches } from './shrink.ts';
-import { differsOnlyInResults, endsSearch, type SweepCoverage, sweep } from './sweep.ts';
+import { differsOnlyInResults, endsSearch, finishWithoutLoss, type SweepCoverage, sweep } from './sweep.ts';
 
 /** With more callers than this, the search first tries the callers two at a time. */
 const MAX_CALLERS_WITHOUT_PAIRS = 3;
@@ -304,18 +304,15 @@ export class Explorer {
     const serialFailure = pairFailure ?? (await search.explore(0, SYSTEMATIC_BUDGET_FRACTION));
     if (serialFailure !== undefined) return serialFailure;
     if (search.preemptionBound >= 0) this.#checkCallerFailures();
+    const faultFreeSearch = this.#getOrCreateSearch({ ...allCallersScope, isFaultFree: true });
     const swept = await runner.budget.withRefund(() =>
-      sweep(
-        runner,
-        (run) => this.#checkRun(run),
-        this.#getOrCreateSearch({ ...allCallersScope, isFaultFree: true }),
-      ),
+      sweep(runner, (run) => this.#checkRun(run), faultFreeSearch),
     );
     if (swept !== undefined && 'moves' in swept) return this.#removeContextSwitches(swept);
     if (swept !== undefined) this.#includeTrailingWork();
     const result =
       swept && endsSearch(runner, swept)
-        ? ONLY_SERIAL_COVERAGE
+        ? ((await finishWithoutLoss(faultFreeSearch, swept)) ?? ONLY_SERIAL_COVERAGE)
         : await this.#exploreInterleavings(search, pairs);
     return 'moves' in result ? result : { ...result, sweep: swept };
   }

@@ -6,6 +6,7 @@
  */
 
 import { callerOfMove, isPlainStep, type Move, pickDefaultMove } from '../schedule/move.ts';
+import { LOST_LOCK_BUDGET_FACTOR } from './budget.ts';
 import type { ContextBoundedSearch } from './context-bounding.ts';
 import { InterleavingCounter } from './interleaving-counter.ts';
 import { followPlan, type Run, type Runner, type Strategy } from './runner.ts';
@@ -20,6 +21,9 @@ const SCHEDULES_PER_SIMPLE_ORDER = 20;
 /** The search without a loss covers one preemption, and then tries this many schedules with two. */
 const MAX_DEEPER_FAULT_FREE_RUNS = 50;
 
+/** The share of the budget with `lost lock` that equals the whole budget of a test without it. */
+const FAULT_FREE_BUDGET_SHARE = 1 / LOST_LOCK_BUDGET_FACTOR;
+
 export interface SweepCoverage {
   readonly isFinished: boolean;
   readonly passedCount: number;
@@ -31,6 +35,8 @@ export interface SweepCoverage {
   readonly areCallersAlike: boolean;
   /** About how many orders the conflicting steps have after a loss. */
   readonly interleavingCount: number;
+  /** Whether a caller takes several locks, or has steps outside its lock. */
+  readonly mayFailWithoutLoss: boolean;
 }
 
 interface SerialRun extends Run {
@@ -83,6 +89,7 @@ export async function sweep(
       lockNames: a.lockNames.length > 0 ? a.lockNames : b.lockNames,
       areCallersAlike: `${listStepNames(a, 0)}` === `${listStepNames(b, 1)}`,
       interleavingCount: counter.count(),
+      mayFailWithoutLoss,
     }
   );
 }
@@ -93,6 +100,14 @@ function hasUnlockedStep({ events }: Run): boolean {
 
 async function searchWithoutLoss(search: ContextBoundedSearch): Promise<Run | undefined> {
   return (await search.explore(1, 1)) ?? search.explore(2, 1, MAX_DEEPER_FAULT_FREE_RUNS);
+}
+
+/** Tries the remaining schedules with two preemptions and no loss. Otherwise, ending after the sweep would hide ordinary races. */
+export async function finishWithoutLoss(
+  search: ContextBoundedSearch,
+  { mayFailWithoutLoss }: SweepCoverage,
+): Promise<Run | undefined> {
+  return mayFailWithoutLoss ? search.explore(2, FAULT_FREE_BUDGET_SHARE) : undefined;
 }
 
 /** Whether a sweep has finished with a takeover, and the options ask for no more than that. */

@@ -90,6 +90,26 @@ describe('if nothing but the sweep fits the budget', () => {
     await expect(search).rejects.toThrow(RaceFound);
   });
 
+  it('it finds such a race among many other steps', async () => {
+    const redis = connect();
+    const locks = new Redlock([redis]);
+    const report = async (count: number) => {
+      for (let step = 0; step < count; step++) await redis.set('status', 'working');
+    };
+    const call = async () => {
+      await report(4);
+      await redis.incr('busy');
+      const isAlone = (await redis.get('busy')) === '1';
+      await redis.decr('busy');
+      if (isAlone) await redis.set('sent', 1);
+      await report(4);
+      await locks.using('it', () => report(8));
+    };
+    await expect(explore({ clients: [() => call(), () => call()], faults: ['lost lock'] })).rejects.toThrow(
+      /^Race condition: sent/,
+    );
+  });
+
   it('the search still goes on for callers that take different steps', async () => {
     expect(await explore({ ...prepare('i', 'ni'), sharesMemory: false })).toMatchObject({ isComplete: true });
   });
