@@ -204,12 +204,15 @@ function listNodeRedisMasters(cluster: NodeRedis): readonly Master[] {
 }
 
 /**
- * Returns the client that will send a pipeline. Only ioredis reveals it. A lazy client is left alone, because a command
- * would connect it, and the application's own `connect()` would then throw.
+ * Returns the client that will send a pipeline, if the pipeline may overtake the load that follows a reconnect. Only ioredis
+ * reveals it. A connected client is left alone, because it may be inside MULTI, where a load would shift EXEC's replies. So is a
+ * lazy one, because a command would connect it, and the application's own `connect()` would then throw.
  */
 export function findPipelineClient(pipeline: object): ScriptClient | undefined {
   const { redis } = pipeline as { readonly redis?: ScriptClient & Pick<Ioredis, 'status'> };
-  return hasMethod(redis, 'fcall') && redis?.status !== 'wait' ? redis : undefined;
+  if (!hasMethod(redis, 'fcall') || redis?.status === 'wait') return undefined;
+  // A cluster stays ready while its nodes reconnect.
+  return redis?.status !== 'ready' || hasMethod(redis, 'nodes') ? redis : undefined;
 }
 
 /** Queues FCALL in a pipeline or transaction of ioredis, node-redis or GLIDE. */

@@ -173,6 +173,16 @@ it('queues calls in transactions once the library is loaded', async () => {
   expect(await second.exec()).toEqual([[2, 'ok']]);
 });
 
+it("adds no reply to ioredis's inline transaction if another client has loaded the library", async () => {
+  const add = addBy(1);
+  await add.library.load(nodeRedis);
+  await ioredis.multi({ pipeline: false });
+  const pipeline = ioredis.pipeline();
+  add.addTo(pipeline, 'a');
+  await pipeline.exec();
+  expect(await ioredis.exec()).toEqual([[null, [1, 'ok']]]);
+});
+
 it('load() waits for every master', async () => {
   const stalled = masters.find((each) => each !== cluster.masterOf('a').engine)!;
   stalled.stall();
