@@ -155,7 +155,9 @@ export function readConstantKey(module: SourceModule, token: Token | undefined):
   const key = readLiteralKey(module, tokens[index]);
   const name = findDeclaredName(tokens, index);
   const next = tokens[index + 1];
-  const isWholeValue = next === undefined || next.kind === 'word' || /^[;,}]$/.test(textOf(next) ?? '');
+  const isWholeValue =
+    next === undefined ||
+    (next.kind === 'word' ? !/^(?:in|instanceof)$/.test(next.text) : /^[;,}]$/.test(textOf(next) ?? ''));
   if (key === undefined || name === undefined || !isWholeValue) return undefined;
   const isConst = textOf(tokens[name.index - 1]) === 'const';
   const mayDiffer = (use: TokenPosition): boolean =>

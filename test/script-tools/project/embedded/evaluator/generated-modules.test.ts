@@ -211,6 +211,14 @@ it.each([
   expect(shipped).toEqual([real]);
 });
 
+it.each(['in O', 'instanceof Date'])(
+  "warns of a write under a key that only starts with a string: 'x' %s",
+  (test) => {
+    const code = `const O = { S: ${scriptWith('1')} }; const key = 'x' ${test} ? 'x' : 'S'; O[key] = 'return 2'`;
+    expect(evaluate(code, 'O.S').warns).toBe(true);
+  },
+);
+
 describe('an object that other code receives', () => {
   const OBJECTS = 'const O = { P: 1, inner: { P: 2 } }, L = [3, 4]';
   const SCRIPT = scriptWith("O.P + ':' + O.inner.P + L.join(',')");
