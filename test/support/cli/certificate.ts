@@ -1,4 +1,8 @@
 /** A self-signed certificate for `localhost`, for the TLS servers that tests start. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createTemporaryDirectory } from '../temporary-directory.ts';
+
 export const CERTIFICATE = `-----BEGIN CERTIFICATE-----
 MIIBljCCATugAwIBAgIUSMNXWt6EfK0IshVWqLaUegFHcwcwCgYIKoZIzj0EAwIw
 FDESMBAGA1UEAwwJbG9jYWxob3N0MCAXDTI2MTIyMDAxMTIyOVoYDzIxMjYxMTI2
@@ -39,3 +43,12 @@ oMCu/kvkfmL3+dPxTjxf1eapZa6hRANCAAQyJA4t8loRhG2Nvz/MFW6kYScWwL7K
 81LdTE/ImGf2dHKZ228BySiAd7MC1o9n8NtR9zVhHHX6X8sOjGbYtnza
 -----END PRIVATE KEY-----
 `;
+
+/** Writes the test certificate to files, and returns redis-server's options for them. */
+export function certificateFiles(): readonly string[] {
+  const dir = createTemporaryDirectory();
+  const [certificate, key] = [join(dir, 'cert.pem'), join(dir, 'key.pem')];
+  writeFileSync(certificate, CERTIFICATE);
+  writeFileSync(key, PRIVATE_KEY);
+  return ['--tls-cert-file', certificate, '--tls-key-file', key, '--tls-ca-cert-file', certificate];
+}

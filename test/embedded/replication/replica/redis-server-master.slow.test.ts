@@ -1,27 +1,14 @@
-/** An engine as the replica of a redis-server. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { setParameters } from '../../../../src/embedded/engine/option/config-option.ts';
-import { CERTIFICATE, PRIVATE_KEY } from '../../../support/cli/certificate.ts';
+import { certificateFiles } from '../../../support/cli/certificate.ts';
 import { freePort } from '../../../support/redis/guarded-server.ts';
 import { oracleAvailable, RawConnection } from '../../../support/redis/oracle.ts';
 import { fieldsOf, infoOf } from '../../../support/replication/engines.ts';
 import { startEngine, startRedis, waitUntilInSync } from '../../../support/replication/servers.ts';
-import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 
 /** redis-server does not count the lines before the data, and a PING may be in flight. */
 const LONGEST_HANDSHAKE = 500;
-
-/** Writes the test certificate to files. */
-function certificateFiles(): readonly string[] {
-  const dir = createTemporaryDirectory();
-  const [certificate, key] = [join(dir, 'cert.pem'), join(dir, 'key.pem')];
-  writeFileSync(certificate, CERTIFICATE);
-  writeFileSync(key, PRIVATE_KEY);
-  return ['--tls-cert-file', certificate, '--tls-key-file', key, '--tls-ca-cert-file', certificate];
-}
 
 describe.skipIf(!oracleAvailable)('an engine as the replica of a redis-server (needs redis-server)', () => {
   it('receives a full sync and every later write, and resumes after a disconnect', async () => {

@@ -1,9 +1,12 @@
 /** Locks on one Redis behind sentinels: its replica takes over, after a crash or on request. */
+
 import { Redis } from 'ioredis';
 import { createSentinel } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createLockServers } from '../../../../src/cli/lock/server.ts';
 import { type Lock, LockUnavailable, Redlock, type RedlockOptions } from '../../../../src/redlock.ts';
+import { CERTIFICATE, certificateFiles, PRIVATE_KEY } from '../../../support/cli/certificate.ts';
+import { freePort } from '../../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import {
   askSentinel,
@@ -55,6 +58,17 @@ function itBehindSentinels(title: string, body: (fixture: SentinelFixture) => Pr
   });
 }
 
+async function startPlannedFailover({
+  master,
+  sentinels,
+}: Pick<SentinelSetup, 'master' | 'sentinels'>): Promise<void> {
+  // Sentinel would demote the old master after about 10 s, which a slow machine may need for a test.
+  await master.call('ACL', 'SETUSER', 'default', '-slaveof', '-replicaof');
+  await until('the failover to start', async () =>
+    (await askSentinel(sentinels[0]!.port, 'SENTINEL', 'FAILOVER', MASTER_NAME)).includes('OK'),
+  );
+}
+
 function kindOf(outcome: unknown): string | undefined {
   return outcome instanceof LockUnavailable ? outcome.verdicts[0]?.kind : undefined;
 }
@@ -93,11 +107,7 @@ describe.skipIf(!oracleAvailable)('one Redis behind three sentinels (needs redis
       await new Redlock([commandLine.instance], { prefix: 'cli:' }).acquire('job', { ttlMs: 60_000 }),
     );
     await new Redlock([ioredis], { prefix: 'cheap:', restart: 'nothing' }).using('job', () => {});
-    // Sentinel would demote the old master after about 10 s, which a slow machine may need for this test.
-    await master.call('ACL', 'SETUSER', 'default', '-slaveof', '-replicaof');
-    await until('the failover to start', async () =>
-      (await askSentinel(sentinels[0]!.port, 'SENTINEL', 'FAILOVER', MASTER_NAME)).includes('OK'),
-    );
+    await startPlannedFailover(fixture);
     for (const prefix of ['app:lock:', 'lock:', 'cli:']) {
       await until(
         `a pause for ${prefix}`,
@@ -110,6 +120,47 @@ describe.skipIf(!oracleAvailable)('one Redis behind three sentinels (needs redis
     }
     expect(await staying.hexists('app:cheap:record', 'until')).toBe(0);
     for (const lock of held) expect((await lock.release()).wasHeld).toBe(true);
+  });
+
+  itBehindSentinels('pauses the old master over TLS', async ({ master, replica, sentinels }) => {
+    // The sentinels announce the plain ports, which the clients map to these.
+    const addresses: Record<string, { host: string; port: number }> = {};
+    const settings = certificateFiles().map((word) => word.replace(/^--/, ''));
+    for (const server of [master, replica]) {
+      const port = await freePort();
+      expect(await server.call('CONFIG', 'SET', ...settings, 'tls-port', String(port))).toContain('OK');
+      addresses[`127.0.0.1:${server.port}`] = { host: 'localhost', port };
+    }
+    const tls = { ca: CERTIFICATE, cert: CERTIFICATE, key: PRIVATE_KEY };
+    const ioredis = new Redis({
+      sentinels: [...sentinels],
+      name: MASTER_NAME,
+      failoverDetector: true,
+      natMap: addresses,
+      enableTLSForSentinelMode: true,
+      tls,
+    }).on('error', () => {});
+    onTestFinished(() => ioredis.disconnect());
+    const nodeRedis = createSentinel({
+      name: MASTER_NAME,
+      sentinelRootNodes: [...sentinels],
+      nodeAddressMap: addresses,
+      nodeClientOptions: { socket: { tls: true, ...tls } },
+    });
+    await nodeRedis.on('error', () => {}).connect();
+    onTestFinished(() => nodeRedis.destroy());
+    const held = await Promise.all(
+      [ioredis, nodeRedis].map((client, index) =>
+        new Redlock([client], { prefix: `${index}:` }).acquire('job', { ttlMs: 60_000 }),
+      ),
+    );
+    await startPlannedFailover({ master, sentinels });
+    for (const [index, lock] of held.entries()) {
+      await until(`a pause by client ${index}`, async () =>
+        (await master.call('HEXISTS', `${index}:record`, 'until')).includes('1'),
+      );
+      expect((await lock.release()).wasHeld).toBe(true);
+    }
   });
 
   itBehindSentinels('keeps a replicated lock and its fencing token across a failover', async (fixture) => {
