@@ -1,10 +1,11 @@
 /** Runs each production recipe, as the manual prints it, through each of an ordinary week's events. */
-import { PGlite } from '@electric-sql/pglite';
+
 import * as nestCommon from '@nestjs/common';
 import * as nestSchedule from '@nestjs/schedule';
 import * as nestTesting from '@nestjs/testing';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { listPages } from '../../support/docs/page.ts';
+import { openPglite } from '../../support/pglite.ts';
 import { readProjectFile } from '../../support/project-files.ts';
 import { type Call, Deployment, WORK_ERROR, type Workload } from './deployment.ts';
 import { compileSample } from './pod.ts';
@@ -37,7 +38,7 @@ const countDone = ({ runs }: Deployment, name?: string) =>
 const countResults = ({ calls }: Deployment, value: unknown) =>
   calls.filter((call) => call.outcome && resultOf(call) === value).length;
 
-const db = await PGlite.create();
+const db = await openPglite();
 beforeEach(() => db.exec('DROP TABLE IF EXISTS orders, shipments, tidelock_fences').then(() => {}));
 afterAll(() => db.close());
 

@@ -1,8 +1,9 @@
 /** Quoted names on PostgreSQL, MariaDB and SQLite. */
-import { PGlite } from '@electric-sql/pglite';
+
 import initSqlJs from 'sql.js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { SqlFence, StaleToken } from '../../../../src/redlock.ts';
+import { openPglite } from '../../../support/pglite.ts';
 import { isInstalled, loadDriver, startMariaDb } from '../../../support/race/other-databases.ts';
 
 interface Database {
@@ -12,7 +13,7 @@ interface Database {
 }
 
 async function openPostgres(): Promise<Database> {
-  const db = new PGlite();
+  const db = await openPglite();
   const run = async (sql: string, params: readonly unknown[]) =>
     (await db.query(sql, [...params])).affectedRows ?? 0;
   return {

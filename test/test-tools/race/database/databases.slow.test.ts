@@ -1,10 +1,12 @@
 /** Databases are explored without `steps`. restore.slow.test.ts covers the others, and test/soak/race-stacks.mjs the ORMs. */
-import { PGlite } from '@electric-sql/pglite';
+
+import type { PGlite } from '@electric-sql/pglite';
 import type { Redis } from 'ioredis';
 import pg from 'pg';
 import postgres from 'postgres';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { explore } from '../../../../src/race.ts';
+import { openPglite } from '../../../support/pglite.ts';
 import { hasPostgres, startPostgres } from '../../../support/race/postgres.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
 import { warningOf } from '../../../support/race/warning.ts';
@@ -20,7 +22,7 @@ interface Driver {
 const server = hasPostgres ? await startPostgres() : undefined;
 const connection = { host: server?.host ?? '', user: 'postgres', database: 'postgres' };
 /** PGlite takes seconds to start, so all tests share one. */
-const pglite = await PGlite.create();
+const pglite = await openPglite();
 afterAll(() => Promise.all([server?.stop(), pglite.close()]));
 afterEach(() => vi.restoreAllMocks());
 

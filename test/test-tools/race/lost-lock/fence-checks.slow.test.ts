@@ -1,5 +1,6 @@
 /** A fence's own checks run under `explore` as they do in production, but aren't steps of the schedule. */
-import { PGlite } from '@electric-sql/pglite';
+
+import type { PGlite } from '@electric-sql/pglite';
 import { afterAll, expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
 import {
@@ -10,11 +11,12 @@ import {
   type TransactionFenceOptions,
   transactionFence,
 } from '../../../../src/redlock.ts';
+import { openPglite } from '../../../support/pglite.ts';
 import { connect } from './clients.ts';
 
 type Tx = Pick<PGlite, 'query'>;
 
-const db = await PGlite.create();
+const db = await openPglite();
 afterAll(() => db.close());
 await db.exec(`
   CREATE TABLE tidelock_fences (name VARCHAR(64) PRIMARY KEY, token BIGINT NOT NULL, entry VARCHAR(80) NOT NULL, entered BIGINT NOT NULL);

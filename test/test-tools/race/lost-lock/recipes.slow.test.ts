@@ -2,19 +2,20 @@
  * Each sample that promises correct data after a lost lock passes, as the manual prints it. If it enters late or bypasses its fence, it fails.
  * No `setup` resets a fence's marks.
  */
+
 import { randomUUID } from 'node:crypto';
-import { PGlite } from '@electric-sql/pglite';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { type ExploreOptions, explore } from '../../../../src/race.ts';
 import * as redlock from '../../../../src/redlock.ts';
 import { compileSample } from '../../../docs/recipes/pod.ts';
 import { IS_SOAK } from '../../../support/effort.ts';
+import { openPglite } from '../../../support/pglite.ts';
 import { readProjectFile } from '../../../support/project-files.ts';
 import { isInstalled, loadDriver, startMongoReplicaSet } from '../../../support/race/other-databases.ts';
 import { connect } from './clients.ts';
 
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
-const db = await PGlite.create();
+const db = await openPglite();
 afterAll(() => db.close());
 
 /** Returns the part of a file that begins with `start`, up to the next `end`. */

@@ -1,9 +1,10 @@
 /** A stored fencing token is data like any other, unless it is the mark of a fence. */
-import { PGlite } from '@electric-sql/pglite';
+
 import type { Redis } from 'ioredis';
 import { afterAll, describe, expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
 import { Redlock, redisFence, SqlFence } from '../../../../src/redlock.ts';
+import { openPglite } from '../../../support/pglite.ts';
 import { connect } from './clients.ts';
 
 const USERS = ['ann', 'bob'];
@@ -61,7 +62,7 @@ it('finds a token that overwrites a larger one, without any fault', async () => 
 });
 
 describe('in a SQL column', async () => {
-  const db = await PGlite.create();
+  const db = await openPglite();
   afterAll(() => db.close());
   await db.exec('CREATE TABLE items (name TEXT, amount BIGINT)');
   const setup = () =>

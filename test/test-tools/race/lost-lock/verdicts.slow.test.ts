@@ -1,12 +1,13 @@
 /** A failure that does no harm isn't a race, but no excuse hides damage. */
+
 import { once } from 'node:events';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { PGlite } from '@electric-sql/pglite';
 import type { Redis } from 'ioredis';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type ExploreOptions, explore } from '../../../../src/race.ts';
 import { type Lock, Redlock } from '../../../../src/redlock.ts';
+import { openPglite } from '../../../support/pglite.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
 import { warningOf } from '../../../support/race/warning.ts';
 import { connect, count } from './clients.ts';
@@ -14,7 +15,7 @@ import { connect, count } from './clients.ts';
 type Using = (work: (lock: Lock) => Promise<unknown>) => Promise<unknown>;
 type Handler = (request: { redis: Redis; using: Using; id: number }) => Promise<unknown>;
 
-const db = await PGlite.create();
+const db = await openPglite();
 afterAll(() => db.close());
 await db.exec('CREATE TABLE seats (id INT PRIMARY KEY); CREATE TABLE "AuditLog" (caller INT)');
 

@@ -1,5 +1,6 @@
 /** The transaction fence on PGlite. stacks.slow.test.ts has the real servers and the ORMs. */
-import { PGlite, type Transaction } from '@electric-sql/pglite';
+
+import type { PGlite, Transaction } from '@electric-sql/pglite';
 import {
   afterAll,
   beforeAll,
@@ -23,6 +24,7 @@ import {
   type TransactionFenceOptions,
   transactionFence,
 } from '../../../../../src/redlock.ts';
+import { openPglite } from '../../../../support/pglite.ts';
 import { advanceUntilSettled, createTrueClock, serviceFixture } from '../../../../support/redlock/quorum.ts';
 import { captureWarnings } from '../../../../support/warnings.ts';
 import { RELEASES } from '../../released/index.ts';
@@ -49,7 +51,7 @@ function createLocks(engines = [new Engine()]): Redlock {
 }
 
 beforeAll(async () => {
-  db = new PGlite();
+  db = await openPglite();
   await db.exec(TABLES.join(';'));
 });
 beforeEach(() => db.exec('DELETE FROM tidelock_fences; DELETE FROM ledger'));

@@ -2,7 +2,7 @@
 
 import { createRequire } from 'node:module';
 import { format, inspect } from 'node:util';
-import { PGlite, type Transaction } from '@electric-sql/pglite';
+import type { Transaction } from '@electric-sql/pglite';
 import { Redis as Upstash } from '@upstash/redis';
 import { Redis } from 'ioredis';
 import { pino } from 'pino';
@@ -25,6 +25,7 @@ import { defineScript } from '../src/scripts.ts';
 import { TABLES } from './locks/redlock/fence/transaction/pauses.ts';
 import { installLock, MISTAKEN_LOCKS } from './support/lab/hand-written.ts';
 import { runSuite } from './support/lab/suite-outcome.ts';
+import { openPglite } from './support/pglite.ts';
 import { enterProject } from './support/temporary-project.ts';
 
 const require = createRequire(import.meta.url);
@@ -238,7 +239,7 @@ describe('logging prints no password and no data of other callers', () => {
 
   it('for a transaction fence', async () => {
     // A driver's pool contains the database's password.
-    await using db = Object.assign(new PGlite(), { password });
+    await using db = Object.assign(await openPglite(), { password });
     await db.exec(TABLES.join(';'));
     const fence = transactionFence<Transaction>({
       dialect: 'postgres',
