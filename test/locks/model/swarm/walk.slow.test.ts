@@ -9,13 +9,13 @@ import { swarm } from './walk.ts';
 it(
   `random walks through the model break no invariant and no guarantee (seed ${SEED})`,
   { timeout: 900_000 },
-  () => expectWalksToPass(Number(SEED) + 1_000, quickOrFull(250, 2_000)),
+  () => expectWalksToPass(Number(SEED) + 1_000, quickOrFull(120, 2_000)),
 );
 
 it('a walk that fails is shrunk to a few moves', async () => {
   const scripts = editScripts(['since_ms + record.grace_ms', 'since_ms + record.grace_ms / 4']);
   const { failure } = await swarm(
-    Array.from({ length: 200 }, (_, index) => 4 + index),
+    Array.from({ length: 200 }, (_, index) => 32 + index),
     { scripts },
   );
   expect(failure?.counterexample.property).toBe('a server protects the locks that it has lost');

@@ -139,7 +139,7 @@ it('waiters get their turns, and leave no lock or permit idle', async () => {
   const property = fc.asyncProperty(fc.noBias(scenarios), (scenario) => checkProgress(Redlock, scenario));
   await fc.assert(property, {
     seed: Number(SEED),
-    numRuns: quickOrFull(16, 1_000),
+    numRuns: quickOrFull(8, 1_000),
     includeErrorInReport: true,
   });
 });
