@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
@@ -35,6 +36,15 @@ function countWorkers(): number {
   );
 }
 
+/** Returns the slow tests of a directory, and the files of which `npm test` only runs a sample. */
+function listSlowTests(directory: string): readonly string[] {
+  const sampled = readdirSync(new URL(directory, import.meta.url), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.test.ts'))
+    .map((name) => `${directory}/${name.replaceAll('\\', '/')}`)
+    .filter((path) => readFileSync(new URL(path, import.meta.url), 'utf8').includes('/quick-sample.ts'));
+  return [`${directory}/**/${SLOW}`, ...sampled];
+}
+
 /** Runs the lab's tests last in their workers. The lab turns on Node's promise hooks for good, which slows down others. */
 class LabLastSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -54,7 +64,9 @@ export default defineConfig(({ mode }) => {
   const project = (name: string, directories: readonly string[], without: readonly string[] = []) => ({
     test: {
       name,
-      include: directories.map((directory) => `${directory}/**/${mode === 'slow' ? SLOW : '*.test.ts'}`),
+      include: directories.flatMap((directory) =>
+        mode === 'slow' ? listSlowTests(directory) : `${directory}/**/*.test.ts`,
+      ),
       exclude: [
         ...configDefaults.exclude,
         PACKAGE,
@@ -63,7 +75,7 @@ export default defineConfig(({ mode }) => {
         ...without.map((directory) => `${directory}/**`),
         ...(mode === 'slow' || mode === 'coverage' ? [] : [`**/${SLOW}`]),
       ],
-      env: isComparing ? { COMPARE_WITH: mode } : {},
+      env: { TEST_SUITE: mode === 'test' ? 'quick' : mode, ...(isComparing && { COMPARE_WITH: mode }) },
       setupFiles: ['test/support/setup.ts'],
       // These limits only end a test that hangs. None may decide a test on a slow machine.
       testTimeout: IS_SOAK ? 1_800_000 : 300_000,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { quickSample } from '../support/quick-sample.ts';
 import { isAtLimits, readPrograms } from './program.ts';
 import { programContract } from './program-contract.ts';
 
@@ -9,4 +10,7 @@ describe('every Lua test program', () => {
   });
 });
 
-programContract((program) => !isAtLimits(program));
+const programs = readPrograms().filter((program) => !isAtLimits(program));
+const selected = new Set(quickSample(programs, 80).map(({ name }) => name));
+
+programContract(({ name }) => selected.has(name));

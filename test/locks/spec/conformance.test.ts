@@ -1,8 +1,10 @@
 /** Compares the lock scripts with their specification, on the embedded engine. */
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { loadScripts } from '../../../src/locks/redlock/core/script.ts';
 import { quickOrFull } from '../../support/effort.ts';
+import { IS_SAMPLED, quickOrSlow } from '../../support/quick-sample.ts';
 import { SEED } from '../../support/seed.ts';
 import { ScriptRunner } from '../model/machine/server.ts';
 import { conformance } from './conformance/property.ts';
@@ -23,9 +25,11 @@ it('the lock scripts do what their specification says, in every step of random s
   const property = conformance({ scripts: loadScripts(), evaluate: runner.evaluate.bind(runner) }, seen);
   await fc.assert(property, {
     seed: Number(SEED),
-    numRuns: quickOrFull(400, 6_000),
+    numRuns: quickOrSlow(30, quickOrFull(400, 6_000)),
     includeErrorInReport: true,
   });
+  // A short run doesn't reach every reply.
+  if (IS_SAMPLED) return;
   const expected = Object.entries(REPLIES).flatMap(([script, words]) =>
     words.split(' ').map((word) => `${script} ${word}`),
   );

@@ -1,4 +1,5 @@
 /** Tests the options of lintScript, ignore comments, and unusual input. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -6,6 +7,7 @@ import { ManualWorld } from '../../../src/base/world.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { type LintOptions, lintScript } from '../../../src/lint.ts';
 import { filesBelow, ROOT } from '../../support/project-files.ts';
+import { quickOrSlow } from '../../support/quick-sample.ts';
 import { SEED } from '../../support/seed.ts';
 import { hostileSources } from '../../vm/fuzz/compile/hostile-source.ts';
 
@@ -133,8 +135,11 @@ it.each([
   ['20,000 additions', `return ${'1 + '.repeat(20_000)}1`],
   ['100 nested blocks', `${'if KEYS[1] then local a = 1 '.repeat(100)}${'end '.repeat(100)}`],
   ['many variables in many loops', `${'local a for i = 1, 2 do a = i end '.repeat(150)}return a`],
-  ['many blocks with variables', 'do local a = KEYS[1] if a then local b = a end end '.repeat(10_000)],
-  ['many functions', 'do local function f(a) return a end f(1) end '.repeat(10_000)],
+  [
+    'many blocks with variables',
+    'do local a = KEYS[1] if a then local b = a end end '.repeat(quickOrSlow(500, 10_000)),
+  ],
+  ['many functions', 'do local function f(a) return a end f(1) end '.repeat(quickOrSlow(500, 10_000))],
   ['many assignments and loops', `local a ${'a = 1 for i = 1, 2 do a = i end '.repeat(3_000)} return a`],
   ['a returned table with 10,000 elements', `return { ${"redis.call('GET', KEYS[1]), ".repeat(10_000)} 1 }`],
   ['a Redis call with 200 keys', `return redis.call('DEL', ${'KEYS[1], '.repeat(200)} KEYS[2])`],

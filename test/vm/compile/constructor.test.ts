@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LuaVm, listOf } from '../../../src/vm/index.ts';
+import { quickOrSlow } from '../../support/quick-sample.ts';
 
 /** Returns the `pairs` order of a constructed table, before and after three more keys are added. */
 function orderOf(written: string, names: readonly string[]): readonly unknown[] {
@@ -46,7 +47,7 @@ describe('a table constructor with constant keys', () => {
         const computed = `{${keys.map((_, i) => `[k${i}] = ${values[i]}`).join(', ')}}`;
         expect(orderOf(constant, keys)).toEqual(orderOf(computed, keys));
       }),
-      { numRuns: 500 },
+      { numRuns: quickOrSlow(50, 500) },
     );
   });
 

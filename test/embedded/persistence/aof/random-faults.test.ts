@@ -2,6 +2,7 @@
  * Runs random requests while the disk fails in random ways, for random lengths of time. If the process is killed at any
  * point, the AOF must contain every acknowledged write, once.
  */
+
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
@@ -9,6 +10,7 @@ import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
 import { quickOrFull } from '../../../support/effort.ts';
+import { quickSample } from '../../../support/quick-sample.ts';
 import { until } from '../../../support/until.ts';
 import { SimulatedDisk } from '../snapshot/simulated-disk.ts';
 import { engineOn, info, type ReopenOptions, reopen } from './simulated-engine.ts';
@@ -212,24 +214,27 @@ function forRandomSteps(
   return fc.assert(fc.asyncProperty(steps, check), { numRuns: quickOrFull(quickRuns, 100 * quickRuns) });
 }
 
-describe.each(['everysec', 'always'])('under random disk faults, with appendfsync %s,', (policy) => {
-  it('a crash loses no acknowledged write, and writes resume when the disk works again', () =>
-    forRandomSteps(STEPS, (steps) => checkCrashAndRecovery(policy, steps)));
+describe.each(quickSample(['everysec', 'always'], 1))(
+  'under random disk faults, with appendfsync %s,',
+  (policy) => {
+    it('a crash loses no acknowledged write, and writes resume when the disk works again', () =>
+      forRandomSteps(STEPS, (steps) => checkCrashAndRecovery(policy, steps)));
 
-  it('a backup can be restored after a crash, and undoing that loses no acknowledged write', () =>
-    forRandomSteps(
-      STEPS,
-      async (steps) => {
-        const { disk, expectAcknowledgedIn } = await play(policy, steps);
-        const files = policy === 'always' ? disk.durableFiles : disk.visibleFiles;
-        await expectAcknowledgedIn(files, { beforeOpen: restoreAndUndo });
-      },
-      2,
-    ));
+    it('a backup can be restored after a crash, and undoing that loses no acknowledged write', () =>
+      forRandomSteps(
+        STEPS,
+        async (steps) => {
+          const { disk, expectAcknowledgedIn } = await play(policy, steps);
+          const files = policy === 'always' ? disk.durableFiles : disk.visibleFiles;
+          await expectAcknowledgedIn(files, { beforeOpen: restoreAndUndo });
+        },
+        2,
+      ));
 
-  it('close() keeps every acknowledged write once the disk works again, even if the AOF was turned off and on', () =>
-    forRandomSteps(STEPS_WITH_TOGGLES, (steps) => checkClose(policy, steps)));
+    it('close() keeps every acknowledged write once the disk works again, even if the AOF was turned off and on', () =>
+      forRandomSteps(STEPS_WITH_TOGGLES, (steps) => checkClose(policy, steps)));
 
-  it('writes resume when the disk works again, even if the AOF was turned off and on', () =>
-    forRandomSteps(STEPS_WITH_TOGGLES, async (steps) => expectWritesToResume(await play(policy, steps))));
-});
+    it('writes resume when the disk works again, even if the AOF was turned off and on', () =>
+      forRandomSteps(STEPS_WITH_TOGGLES, async (steps) => expectWritesToResume(await play(policy, steps))));
+  },
+);

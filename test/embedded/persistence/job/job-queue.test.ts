@@ -2,6 +2,7 @@
  * Runs sequences of administration commands on a whole engine, while its jobs are held at every stage and one disk
  * operation fails. The next start, without any setting, must find the data.
  */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -10,6 +11,7 @@ import { expect, it } from 'vitest';
 import type { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
 import { quickOrFull } from '../../../support/effort.ts';
+import { quickOrSlow } from '../../../support/quick-sample.ts';
 import { until } from '../../../support/until.ts';
 import { info, readSnapshot, reopen, startWithSnapshot } from '../aof/simulated-engine.ts';
 
@@ -109,7 +111,7 @@ it('any sequence of commands, at any stage of the running jobs, leaves files tha
     [{ action: 'CONFIG SET appendonly yes', turns: 25, failsIn }],
     'close',
   ]);
-  return fc.assert(property, { numRuns: quickOrFull(25, 3_000), examples });
+  return fc.assert(property, { numRuns: quickOrSlow(5, quickOrFull(25, 3_000)), examples });
 }, 600_000);
 
 it("a failed export doesn't affect the save status", async () => {

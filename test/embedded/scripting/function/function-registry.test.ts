@@ -1,4 +1,5 @@
 /** Tests function behaviour that the differential tests cannot cover: time, randomness, forks and untrusted payloads. */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
@@ -7,6 +8,7 @@ import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { appendPayloadFooter } from '../../../../src/embedded/rdb/dump-payload.ts';
 import { writeLibraries } from '../../../../src/embedded/rdb/file/function-payload.ts';
 import { LibraryStore } from '../../../../src/embedded/scripting/function/library-store.ts';
+import { quickOrSlow } from '../../../support/quick-sample.ts';
 
 const COUNTER = `#!lua name=counter
 local n = 0
@@ -126,7 +128,7 @@ describe('FUNCTION RESTORE', () => {
         }
       },
     );
-    fc.assert(property, { numRuns: 1000 });
+    fc.assert(property, { numRuns: quickOrSlow(100, 1000) });
   });
 });
 

@@ -4,6 +4,7 @@ import { HnswGraph } from '../../../../src/embedded/vector/search/graph.ts';
 import { type Quantization, VectorRows } from '../../../../src/embedded/vector/search/rows.ts';
 import { scanRows } from '../../../../src/embedded/vector/search/scan.ts';
 import { normalise } from '../../../../src/embedded/vector/search/unit-vector.ts';
+import { quickSample } from '../../../support/quick-sample.ts';
 import { SEED } from '../../../support/seed.ts';
 
 const DIMENSION = 24;
@@ -58,7 +59,7 @@ function expectConsistent(graph: HnswGraph): void {
   expect(wrong).toEqual([]);
 }
 
-describe.each<Quantization>(['float', 'byte', 'bit'])(
+describe.each<Quantization>(quickSample(['float', 'byte', 'bit'], 1))(
   `nearest-neighbour graph with %s precision (seed ${SEED})`,
   (precision) => {
     it('finds almost all nearest neighbours, even after removals', () => {

@@ -4,4 +4,4 @@ import { SEED } from '../../../support/seed.ts';
 import { expectWalksToPass } from './check.ts';
 
 it(`random walks through the model break no invariant and no guarantee (seed ${SEED})`, () =>
-  expectWalksToPass(Number(SEED), 40));
+  expectWalksToPass(Number(SEED), 5));

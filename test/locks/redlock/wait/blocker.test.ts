@@ -1,7 +1,9 @@
 /** Whether a call that has waited reports contention or an outage, and the warnings about long waits. */
+
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../../../../src/client/instance.ts';
 import type { LockOptions, LockUnavailable, Redlock } from '../../../../src/redlock.ts';
+import { quickSample } from '../../../support/quick-sample.ts';
 import {
   advanceTime,
   advanceUntilSettled,
@@ -26,7 +28,7 @@ const FAULTS = {
 };
 const ignore = () => {};
 
-describe.each(KINDS)('%s', (_kind, names, options) => {
+describe.each(quickSample(KINDS, 1))('%s', (_kind, names, options) => {
   /** Returns the values of `isContention` in a burst of calls, followed by a stream. */
   async function contend({ trueClock, pause }: ReturnType<typeof serviceFixture>, locks: Redlock) {
     const calls = [0, 0, 0, 100, 200, 300, 700].map((delayMs) =>

@@ -2,6 +2,7 @@
  * Runs unmodified published lock libraries at the port and socket levels, and checks that the runs are deterministic
  * and free of violations.
  */
+
 import { describe, expect, it } from 'vitest';
 import type { Level } from '../../../../src/test-tools/lab/adapter/adapter.ts';
 import { LIBRARIES, libraryOf } from '../../../../src/test-tools/lab/adapter/library.ts';
@@ -12,6 +13,7 @@ import { EnginePool } from '../../../../src/test-tools/lab/instance/engine-pool.
 import { type Plan, planOf } from '../../../../src/test-tools/lab/run/plan.ts';
 import { run } from '../../../../src/test-tools/lab/run/run.ts';
 import type { CompiledFiles } from '../../../../src/test-tools/simulation/module-graph.ts';
+import { quickSample } from '../../../support/quick-sample.ts';
 
 const LEVELS: readonly Level[] = ['port', 'socket'];
 const directory = import.meta.dirname;
@@ -31,7 +33,7 @@ function countEvents({ events }: History, kind: string): number {
 
 const CONTENDED = planOf({ clients: 2, workload: { rounds: 5, extends: 0.5 } });
 
-describe.each(LIBRARIES.map(({ name }) => name))('%s', (name) => {
+describe.each(quickSample(LIBRARIES, 1).map(({ name }) => name))('%s', (name) => {
   it.each(LEVELS)(
     'acquires, extends and releases a lock deterministically without faults (simulated at the %s level)',
     async (level) => {

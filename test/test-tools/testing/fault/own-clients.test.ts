@@ -1,10 +1,12 @@
 /** Runs tidelock's own locks, fences and typed scripts under the faults of `servers`. */
+
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Engine, manualClock } from '../../../../src/index.ts';
 import { servers } from '../../../../src/ioredis.ts';
 import { Redlock, redisFence, StaleToken } from '../../../../src/redlock.ts';
 import { defineScript } from '../../../../src/scripts.ts';
+import { quickSample } from '../../../support/quick-sample.ts';
 import { captureWarnings } from '../../../support/warnings.ts';
 import { connectIoredis, createNodeRedis, URL, useManualTime } from './clients.ts';
 
@@ -35,7 +37,7 @@ const setOwner = defineScript<[key: string, owner: string]>({
   keys: 1,
 });
 
-describe.each(Object.entries(CLIENTS))('on %s', (name, connect) => {
+describe.each(quickSample(Object.entries(CLIENTS), 1))('on %s', (name, connect) => {
   // A network outage doesn't affect calls on the engine.
   const faults = Object.entries(FAULTS).filter(([fault]) => name !== 'an engine' || !/host|DNS/.test(fault));
 

@@ -1,8 +1,10 @@
 /** The callers in one process ask for permits together, but get them in the order of their calls. */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Lock, LockOptions } from '../../../../../src/redlock.ts';
 import { quickOrFull } from '../../../../support/effort.ts';
+import { quickOrSlow } from '../../../../support/quick-sample.ts';
 import {
   advanceTime,
   advanceUntilSettled,
@@ -67,7 +69,7 @@ it('each process gets its permits in the order of its calls, whatever the rivals
     await advanceTime(trueClock, 100, 10);
     expect(countStored(nodes)).toBe(0);
   });
-  await fc.assert(property, { seed: Number(SEED), numRuns: quickOrFull(10, 1_000) });
+  await fc.assert(property, { seed: Number(SEED), numRuns: quickOrSlow(2, quickOrFull(10, 1_000)) });
 });
 
 describe.each([1, 3])('on %i servers', (servers) => {

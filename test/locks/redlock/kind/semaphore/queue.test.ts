@@ -1,7 +1,9 @@
 /** The permits of a semaphore share one queue. */
+
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../../../../../src/client/instance.ts';
 import { type Lock, type LockOptions, Redlock } from '../../../../../src/redlock.ts';
+import { quickOrSlow, quickSample } from '../../../../support/quick-sample.ts';
 import { NetworkLink } from '../../../../support/redlock/network.ts';
 import {
   advanceTime,
@@ -14,7 +16,7 @@ import { RELEASES } from '../../released/index.ts';
 
 const PERMITS = 3;
 
-describe.each([1, 3])('with all permits taken on %i servers', (count) => {
+describe.each(quickOrSlow([1], [1, 3]))('with all permits taken on %i servers', (count) => {
   async function taken() {
     const fixture = serviceFixture(count);
     const { pod, trueClock, nodes } = fixture;
@@ -226,7 +228,7 @@ it("a waiting call's commands don't grow with the number of permits", async () =
   expect([count < 15, await countCommands(1_000)]).toEqual([true, count]);
 });
 
-it.each(['lock:', 'permit:7:'])(
+it.each(quickSample(['lock:', 'permit:7:'], 1))(
   'each permit is handed over under its own number, with the prefix %s',
   async (prefix) => {
     const { trueClock, pod } = serviceFixture();
@@ -240,7 +242,7 @@ it.each(['lock:', 'permit:7:'])(
   },
 );
 
-describe.each(['0.7.0', '0.8.0', '0.9.0'] as const)('beside version %s', (version) => {
+describe.each(quickSample(['0.7.0', '0.8.0', '0.9.0'], 1))('beside version %s', (version) => {
   it.each([
     [1, 10_000],
     [1, 60_000],
