@@ -37,7 +37,8 @@ export const RELEASES = {
   '0.9.0': await load<ReleaseWithDropIn>('0.9.0'), // 2ccf2a09
   '0.10.0': await load<ReleaseWithDropIn>('0.10.0'), // c2efc109
   '0.11.0': await load<ReleaseWithDropIn>('0.11.0'), // e4d96fe6
-  '0.12.0': await load<ReleaseWithFence>('0.12.0'),
+  '0.12.0': await load<ReleaseWithFence>('0.12.0'), // 90c62bc2
+  '0.13.0': await load<ReleaseWithFence>('0.13.0'),
 };
 
 /** The manual of 0.7 told operators to announce a move with this script. Its argument is a number of seconds. */
