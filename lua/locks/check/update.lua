@@ -1,18 +1,15 @@
 -- Turns the reasons into a grace period, and updates the record.
 --- @include "../part/witness"
 
--- Without INFO, only their dates show which of two records is the later one. So a copy is dated after its original, even if
--- this server's clock is behind, by as much as `clock-after-loss` allows.
-local function after_original(server, record, since_ms)
-  local behind_ms = server.id == '' and server.change and record.since_ms and record.since_ms - since_ms
-  return behind_ms and behind_ms >= 0 and behind_ms <= record.grace_ms and record.since_ms + 1 or since_ms
-end
-
 -- A record gets a date even without a reason, in case another client knows of a loss. A client with a longer grace period
 -- also lengthens the one that is running.
 local function plan_grace(server, record, client)
   local grace = latest_reason(server, record, client)
-  grace.since_ms = after_original(server, record, grace.since_ms or since_noticed(server, record, client))
+  grace.since_ms = grace.since_ms or since_noticed(server, record, client)
+  -- Without INFO, only their dates tell a copy from its original, so an equal date would hide a later failback.
+  if server.id == '' and server.change == 'replaced' and grace.since_ms == record.since_ms then
+    grace.since_ms = grace.since_ms + 1
+  end
   local ends_ms = grace.since_ms + record.grace_ms
   local is_ended = grace.since_ms == tonumber(record.ended) and not server.change
   grace.is_lengthened = not is_ended and (grace.why or record.until_ms > server.now)

@@ -266,10 +266,9 @@ export function check(server: Server, knowledge: Knowledge): Reply {
   const why = reason?.why;
   // A new record is dated too, in case another client knows of a loss.
   const datedMs = reason?.sinceMs ?? sinceNoticed(server, now, knowledge);
+  // Without INFO, only their dates tell a copy from its original.
+  const sinceMs = now.id === '' && change === 'replaced' && datedMs === record.since ? datedMs + 1 : datedMs;
   const graceMs = Math.max(client.graceMs, record.grace ?? 0);
-  // Without INFO, a copy is dated after its original, unless the clock is behind by more than the grace period.
-  const originalMs = now.id === '' && change !== 'none' ? (record.since ?? 0) : 0;
-  const sinceMs = originalMs <= datedMs + graceMs ? Math.max(datedMs, originalMs + 1) : datedMs;
   const wasWaiting = (record.until ?? 0) > nowMs;
   const isEnded = sinceMs === record.ended && change === 'none';
   const isLengthened =
