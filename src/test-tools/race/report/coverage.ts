@@ -103,7 +103,7 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
     return {
       incompleteReasons: blindSpots,
       warnings,
-      sweepSummary: `survived ${describeSweep(coverage.sweep)}`,
+      sweepSummary: summariseSweep(coverage.sweep),
     };
   return { incompleteReasons: [...lockGap, budgetGap, ...blindSpots], warnings };
 }
@@ -120,6 +120,13 @@ function isSweepEnough(runner: Runner, { sweep, preemptionBound }: SearchCoverag
   if (sweep === undefined || !isSufficient(runner, sweep)) return false;
   // Different callers also need the search that follows, so a timeout must not cut that short unnoticed.
   return sweep.areCallersAlike || preemptionBound >= TAKEOVER_PREEMPTIONS || !runner.budget.hasTimedOut;
+}
+
+function summariseSweep(sweep: SweepCoverage): string {
+  const caveat = sweep.isFaultFreeSearchCutShort
+    ? '; the budget ran out in the search for race conditions in which no lock is lost'
+    : '';
+  return `survived ${describeSweep(sweep)}${caveat}`;
 }
 
 function describeSweep({ lockNames, stepCount }: SweepCoverage): string {

@@ -7,7 +7,7 @@ const WORK_COSTS = { run: 6, move: 1, query: 5, script: 2, connection: 6 };
 /** The default budget, in the units of `WORK_COSTS`. */
 const DEFAULT_WORK_BUDGET = 60_000;
 /** A critical section is interleaved once for each caller, each kind of loss and each step at which it may occur. */
-export const LOST_LOCK_BUDGET_FACTOR = 5;
+const LOST_LOCK_BUDGET_FACTOR = 5;
 /** How long before its runner would abort a test the search stops. */
 const TIMEOUT_MARGIN_MS = 700;
 /** Beyond this, a search only takes half of the time that its test has left, because another search may follow. */

@@ -310,10 +310,11 @@ export class Explorer {
     );
     if (swept !== undefined && 'moves' in swept) return this.#removeContextSwitches(swept);
     if (swept !== undefined) this.#includeTrailingWork();
-    const result =
-      swept && endsSearch(runner, swept)
-        ? ((await finishWithoutLoss(faultFreeSearch, swept)) ?? ONLY_SERIAL_COVERAGE)
-        : await this.#exploreInterleavings(search, pairs);
+    if (swept !== undefined && endsSearch(runner, swept)) {
+      const finished = await finishWithoutLoss(faultFreeSearch, swept);
+      return 'moves' in finished ? finished : { ...ONLY_SERIAL_COVERAGE, sweep: finished };
+    }
+    const result = await this.#exploreInterleavings(search, pairs);
     return 'moves' in result ? result : { ...result, sweep: swept };
   }
 

@@ -6,7 +6,6 @@
  */
 
 import { callerOfMove, isPlainStep, type Move, pickDefaultMove } from '../schedule/move.ts';
-import { LOST_LOCK_BUDGET_FACTOR } from './budget.ts';
 import type { ContextBoundedSearch } from './context-bounding.ts';
 import { InterleavingCounter } from './interleaving-counter.ts';
 import { followPlan, type Run, type Runner, type Strategy } from './runner.ts';
@@ -21,9 +20,6 @@ const SCHEDULES_PER_SIMPLE_ORDER = 20;
 /** The search without a loss covers one preemption, and then tries this many schedules with two. */
 const MAX_DEEPER_FAULT_FREE_RUNS = 50;
 
-/** The share of the budget with `lost lock` that equals the whole budget of a test without it. */
-const FAULT_FREE_BUDGET_SHARE = 1 / LOST_LOCK_BUDGET_FACTOR;
-
 export interface SweepCoverage {
   readonly isFinished: boolean;
   readonly passedCount: number;
@@ -37,6 +33,8 @@ export interface SweepCoverage {
   readonly interleavingCount: number;
   /** Whether a caller takes several locks, or has steps outside its lock. */
   readonly mayFailWithoutLoss: boolean;
+  /** Whether the budget ran out in `finishWithoutLoss`. */
+  readonly isFaultFreeSearchCutShort?: boolean;
 }
 
 interface SerialRun extends Run {
@@ -105,9 +103,12 @@ async function searchWithoutLoss(search: ContextBoundedSearch): Promise<Run | un
 /** Tries the remaining schedules with two preemptions and no loss. Otherwise, ending after the sweep would hide ordinary races. */
 export async function finishWithoutLoss(
   search: ContextBoundedSearch,
-  { mayFailWithoutLoss }: SweepCoverage,
-): Promise<Run | undefined> {
-  return mayFailWithoutLoss ? search.explore(2, FAULT_FREE_BUDGET_SHARE) : undefined;
+  coverage: SweepCoverage,
+): Promise<Run | SweepCoverage> {
+  if (!coverage.mayFailWithoutLoss) return coverage;
+  return (
+    (await search.explore(2, 1)) ?? { ...coverage, isFaultFreeSearchCutShort: search.preemptionBound < 2 }
+  );
 }
 
 /** Whether a sweep has finished with a takeover, and the options ask for no more than that. */

@@ -110,6 +110,22 @@ describe('if nothing but the sweep fits the budget', () => {
     );
   });
 
+  it('a pass says if the search without a loss was cut short', async () => {
+    const redis = connect();
+    const locks = new Redlock([redis]);
+    const call = async () => {
+      for (let step = 0; step < 12; step++) await redis.incr('total');
+      await locks.using('it', () => redis.incr('total'));
+    };
+    // The budget ends just after the sweep.
+    vi.spyOn(Budget.prototype, 'mayFit').mockImplementation(() => {
+      vi.spyOn(Budget.prototype, 'isExhausted').mockReturnValue(true);
+      return false;
+    });
+    const { summary } = await explore({ clients: [() => call(), () => call()], faults: ['lost lock'] });
+    expect(summary).toMatch(/^survived the loss .*; the budget ran out/);
+  });
+
   it('the search still goes on for callers that take different steps', async () => {
     expect(await explore({ ...prepare('i', 'ni'), sharesMemory: false })).toMatchObject({ isComplete: true });
   });
