@@ -84,7 +84,9 @@ describe('an outcome that may be either a race or harmless', () => {
     'causes a warning until the test adds the option that the warning suggests: %s',
     async (line, options) => {
       const warning = await warningOf({ ...options, sharesMemory: false });
-      expect(warning).toMatch(/may have found a race.* one at a time.*\n\n.*serial-outcomes.test.ts:\d+/s);
+      expect(warning).toMatch(
+        /may have found a race.* one at a time.*\n\n.*serial-outcomes.slow.test.ts:\d+/s,
+      );
       expect(warning).toContain(`add \`${line}\`.`);
       const declared = { ...options, ...new Function(`return { ${line} }`)(), sharesMemory: false };
       expect(await explore(declared)).toMatchObject({ isComplete: true });

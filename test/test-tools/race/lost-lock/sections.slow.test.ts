@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { type ExploreOptions, explore, RaceFound } from '../../../../src/race.ts';
 import { Redlock } from '../../../../src/redlock.ts';
-import { IS_SOAK, sampleCases } from '../../../support/effort.ts';
+import { IS_SOAK } from '../../../support/effort.ts';
 import { connect } from './clients.ts';
 import {
   AMOUNTS,
@@ -38,14 +38,11 @@ it.each(Object.entries(WRONG_SECTIONS))(
   },
 );
 
-it.each(sampleCases(Object.entries(RIGHT_SECTIONS), 4))(
-  'completes the search of a section that %s',
-  async (_, section) => {
-    const { options, oracle } = prepare(section);
-    const searches = IS_SOAK ? [options, oracle] : [{ ...options, sharesMemory: false }];
-    for (const search of searches) expect((await explore(search)).summary).toMatch(/^all orders/);
-  },
-);
+it.each(Object.entries(RIGHT_SECTIONS))('completes the search of a section that %s', async (_, section) => {
+  const { options, oracle } = prepare(section);
+  const searches = IS_SOAK ? [options, oracle] : [{ ...options, sharesMemory: false }];
+  for (const search of searches) expect((await explore(search)).summary).toMatch(/^all orders/);
+});
 
 it('lets an expired lock get a second holder, although both callers use one Redlock', async () => {
   const { options } = prepare(WRONG_SECTIONS['has no fence']!);

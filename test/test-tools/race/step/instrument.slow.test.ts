@@ -52,7 +52,7 @@ it.each<readonly [string, Store]>([
     const message = await messageOf(explore({ steps: { db }, setup, clients: [add, add] }));
     expect(message).toMatch(/^Race condition: db\.write\(1\) runs twice/);
     expect(message).toMatch(
-      /db\.read\(\) (continues )?→ 0 +test\/test-tools\/race\/step\/instrument\.test\.ts:\d+\n/,
+      /db\.read\(\) (continues )?→ 0 +test\/test-tools\/race\/step\/instrument\.slow\.test\.ts:\d+\n/,
     );
     expect(db.read).toBe(before);
     expect(await messageOf(explore({ steps: { db }, setup, clients: [add, add], order: 'abba' }))).toMatch(
