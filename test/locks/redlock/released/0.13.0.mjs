@@ -958,16 +958,13 @@ return false
 end`;var Hm=`
 
 
-local function after_original(server, record, since_ms)
-local behind_ms = server.id == '' and server.change and record.since_ms and record.since_ms - since_ms
-return behind_ms and behind_ms >= 0 and behind_ms <= record.grace_ms and record.since_ms + 1 or since_ms
-end
-
-
-
 local function plan_grace(server, record, client)
 local grace = latest_reason(server, record, client)
-grace.since_ms = after_original(server, record, grace.since_ms or since_noticed(server, record, client))
+grace.since_ms = grace.since_ms or since_noticed(server, record, client)
+
+if server.id == '' and server.change == 'replaced' and grace.since_ms == record.since_ms then
+grace.since_ms = grace.since_ms + 1
+end
 local ends_ms = grace.since_ms + record.grace_ms
 local is_ended = grace.since_ms == tonumber(record.ended) and not server.change
 grace.is_lengthened = not is_ended and (grace.why or record.until_ms > server.now)
