@@ -1,15 +1,22 @@
 -- Turns the reasons into a grace period, and updates the record.
 --- @include "../part/witness"
 
+-- Without INFO, only their dates tell two masters' records apart. A record that would keep its date through a change of
+-- master, as during `pause-locks`, would hide the next change. So it gets a later date than the client has seen, within a
+-- limit in case the other clock is far ahead. The reason `failback` already dates it by this server's own clock.
+local function ensure_new_date(server, record, client, grace)
+  if server.id == '' and server.change and grace.since_ms == record.since_ms and grace.reason ~= 'failback' then
+    local seen_ms = math.min(client.last_since_ms or 0, grace.since_ms + record.grace_ms)
+    grace.since_ms = math.max(grace.since_ms, seen_ms) + 1
+  end
+end
+
 -- A record gets a date even without a reason, in case another client knows of a loss. A client with a longer grace period
 -- also lengthens the one that is running.
 local function plan_grace(server, record, client)
   local grace = latest_reason(server, record, client)
   grace.since_ms = grace.since_ms or since_noticed(server, record, client)
-  -- Without INFO, only their dates tell a copy from its original, so an equal date would hide a later failback.
-  if server.id == '' and server.change == 'replaced' and grace.since_ms == record.since_ms then
-    grace.since_ms = grace.since_ms + 1
-  end
+  ensure_new_date(server, record, client, grace)
   local ends_ms = grace.since_ms + record.grace_ms
   local is_ended = grace.since_ms == tonumber(record.ended) and not server.change
   grace.is_lengthened = not is_ended and (grace.why or record.until_ms > server.now)

@@ -171,10 +171,13 @@ it.each<[string, (loss: unknown) => unknown, boolean]>([
 ])("a LockLost doesn't become its own cause if the callback later throws %s", async (_, errorOf, isKept) => {
   const { trueClock, pod } = serviceFixture();
   let fail = (_error: unknown) => {};
-  const work = pod().using('job', { ttlMs: 1_000, maxHoldMs: 1_000 }, () =>
-    new Promise((_resolve, reject) => {
-      fail = reject;
-    }),
+  const work = pod().using(
+    'job',
+    { ttlMs: 1_000, maxHoldMs: 1_000 },
+    () =>
+      new Promise((_resolve, reject) => {
+        fail = reject;
+      }),
   );
   const { value: loss } = await advanceUntilSettled(trueClock, work, 100);
   expect(loss).toBeInstanceOf(LockLost);

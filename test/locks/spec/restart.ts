@@ -266,9 +266,12 @@ export function check(server: Server, knowledge: Knowledge): Reply {
   const why = reason?.why;
   // A new record is dated too, in case another client knows of a loss.
   const datedMs = reason?.sinceMs ?? sinceNoticed(server, now, knowledge);
-  // Without INFO, only their dates tell a copy from its original.
-  const sinceMs = now.id === '' && change === 'replaced' && datedMs === record.since ? datedMs + 1 : datedMs;
   const graceMs = Math.max(client.graceMs, record.grace ?? 0);
+  // Without INFO, only their dates tell two masters' records apart.
+  const needsNewDate =
+    now.id === '' && change !== 'none' && datedMs === record.since && reason?.name !== 'failback';
+  const seenMs = Math.min(knowledge.last?.since ?? 0, datedMs + graceMs);
+  const sinceMs = needsNewDate ? Math.max(datedMs, seenMs) + 1 : datedMs;
   const wasWaiting = (record.until ?? 0) > nowMs;
   const isEnded = sinceMs === record.ended && change === 'none';
   const isLengthened =

@@ -958,13 +958,20 @@ return false
 end`;var Hm=`
 
 
+
+local function ensure_new_date(server, record, client, grace)
+if server.id == '' and server.change and grace.since_ms == record.since_ms and grace.reason ~= 'failback' then
+local seen_ms = math.min(client.last_since_ms or 0, grace.since_ms + record.grace_ms)
+grace.since_ms = math.max(grace.since_ms, seen_ms) + 1
+end
+end
+
+
+
 local function plan_grace(server, record, client)
 local grace = latest_reason(server, record, client)
 grace.since_ms = grace.since_ms or since_noticed(server, record, client)
-
-if server.id == '' and server.change == 'replaced' and grace.since_ms == record.since_ms then
-grace.since_ms = grace.since_ms + 1
-end
+ensure_new_date(server, record, client, grace)
 local ends_ms = grace.since_ms + record.grace_ms
 local is_ended = grace.since_ms == tonumber(record.ended) and not server.change
 grace.is_lengthened = not is_ended and (grace.why or record.until_ms > server.now)
