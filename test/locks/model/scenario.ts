@@ -68,7 +68,11 @@ const VARIANTS: readonly (readonly [ScenarioName, string, Partial<Outline>])[] =
   ['replica, failback with a full resync', 'no INFO', { identity: 'witness' }],
   ['cluster, processes that join later', 'INFO only outside scripts', { identity: 'outside' }],
   ['cluster, processes that join later', 'no INFO', { identity: 'witness' }],
-  ['cluster, a new process asks for a lost first lock', 'INFO only outside scripts', { identity: 'outside' }],
+  [
+    'cluster, a new process asks for a lost first lock',
+    'INFO only outside scripts',
+    { identity: 'outside', quick: [1, 1, 1, 0] },
+  ],
   ['cluster, a new process asks for a lost first lock', 'no INFO', { identity: 'witness' }],
   ['cluster, a second restart loses a slot', 'no INFO', { identity: 'witness' }],
   ['replica, failover and failback', 'replica clock ahead', { clocksMs: [0, 3_600_000] }],
