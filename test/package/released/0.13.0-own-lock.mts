@@ -16,6 +16,12 @@ async function countVisit(): Promise<void> {
 }
 
 const options = { clients: [countVisit, countVisit], faults: ['lost lock'] } as const;
-console.log((await explore(options).catch((error: unknown) => error)) instanceof RaceFound); // true
-console.log((await explore({ ...options, ignore: ['visits'] })).isConclusive); // true
+const found = await explore(options).catch((error: unknown) => error);
+console.log(found instanceof RaceFound); // true
+console.log(String(found).includes('visits is 1')); // true
+console.log(String(found).includes('lost its lock on mutex')); // true
+
+const passed = await explore({ ...options, ignore: ['visits'] });
+console.log(passed.isConclusive); // true
+console.log(passed.summary.includes('ignored the key visits')); // true
 redis.disconnect();
