@@ -1,8 +1,10 @@
 /** Opens a client in each place where Jest and Vitest run the user's code, and checks which of them reach the real server. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/index.ts';
+import { sampleCases } from '../support/effort.ts';
 import { run, tool, writeProject } from './run.ts';
 
 const real = new Engine();
@@ -62,7 +64,7 @@ describe('Vitest', () => {
       [tool('vitest/vitest.mjs'), 'run'],
     );
 
-  it.each(['forks', 'threads', 'vmForks', 'vmThreads'])(
+  it.each(['forks', ...sampleCases(['threads', 'vmForks', 'vmThreads'], 1)])(
     'redirects every place in the %s pool',
     async (pool) => {
       const visits = await vitest(pool, `${test}, pool: '${pool}'`);

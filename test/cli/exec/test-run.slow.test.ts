@@ -1,9 +1,11 @@
 /** Every command that wraps a test run keeps it away from the developer's own Redis, or says that it can't. */
+
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 import { buildCommandLine } from '../../support/cli/command-line.ts';
+import { sampleCases } from '../../support/effort.ts';
 import { IS_WINDOWS } from '../../support/platform.ts';
 import { ROOT } from '../../support/project-files.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
@@ -33,45 +35,50 @@ const run = (args: readonly string[], localPort = port) =>
     directory,
   );
 
-describe.concurrent.each(['exec', 'fuzz', 'coverage', 'profile', 'portable', 'debug'])('%s', (command) => {
-  it('warns before the tests start if another server has the default port', async () => {
-    const { stdout, stderr } = await run([command, ...node("console.error('started')")]);
-    expect(stderr + stdout).toMatch(
-      new RegExp(`^Warning: another server is listening on port ${port}.*--redirect\\.\\nstarted`),
-    );
-  });
+describe.concurrent.each(['exec', ...sampleCases(['fuzz', 'coverage', 'profile', 'portable', 'debug'], 1)])(
+  '%s',
+  (command) => {
+    it('warns before the tests start if another server has the default port', async () => {
+      const { stdout, stderr } = await run([command, ...node("console.error('started')")]);
+      expect(stderr + stdout).toMatch(
+        new RegExp(`^Warning: another server is listening on port ${port}.*--redirect\\.\\nstarted`),
+      );
+    });
 
-  it('starts a server for the tests, and names it in REDIS_URL', async () => {
-    const body = `console.log('reply', await new Redis(env.REDIS_URL).eval("return redis.call('INCR', KEYS[1])", 1, 'n'))`;
-    const { stdout, stderr } = await run(
-      [command, ...node(`if (!env.REDIS_URL) process.exit(1); ${body}`)],
-      0,
-    );
-    expect(stdout).toContain('reply 1');
-    expect(stderr).not.toContain('No script ran');
-  });
+    it('starts a server for the tests, and names it in REDIS_URL', async () => {
+      const body = `console.log('reply', await new Redis(env.REDIS_URL).eval("return redis.call('INCR', KEYS[1])", 1, 'n'))`;
+      const { stdout, stderr } = await run(
+        [command, ...node(`if (!env.REDIS_URL) process.exit(1); ${body}`)],
+        0,
+      );
+      expect(stdout).toContain('reply 1');
+      expect(stderr).not.toContain('No script ran');
+    });
 
-  it('suggests --port if the tests fail while nothing listens there', async () => {
-    const free = await freePort();
-    expect((await run([command, ...node('process.exit(1)')], free)).stderr).toContain(`add --port ${free}.`);
-  });
+    it('suggests --port if the tests fail while nothing listens there', async () => {
+      const free = await freePort();
+      expect((await run([command, ...node('process.exit(1)')], free)).stderr).toContain(
+        `add --port ${free}.`,
+      );
+    });
 
-  it("doesn't suggest --port if it was given", async () => {
-    const { stdout, stderr } = await run(
-      [command, '--port', '0', ...node('console.log(6 * 7); process.exit(1)')],
-      await freePort(),
-    );
-    expect(stdout).toContain('42');
-    expect(stderr).not.toContain('add --port');
-  });
+    it("doesn't suggest --port if it was given", async () => {
+      const { stdout, stderr } = await run(
+        [command, '--port', '0', ...node('console.log(6 * 7); process.exit(1)')],
+        await freePort(),
+      );
+      expect(stdout).toContain('42');
+      expect(stderr).not.toContain('add --port');
+    });
 
-  it('runs the scripts of a client with a fixed address on tidelock, with --redirect', async () => {
-    const { stdout, stderr } = await run([command, '--redirect', ...runScript(port)]);
-    expect(stdout).toContain('reply 1');
-    expect(stderr).not.toContain('No script ran');
-    expect((stderr + stdout).match(/Warning: another server .* such as redis-cli/g)).toHaveLength(1);
-  });
-});
+    it('runs the scripts of a client with a fixed address on tidelock, with --redirect', async () => {
+      const { stdout, stderr } = await run([command, '--redirect', ...runScript(port)]);
+      expect(stdout).toContain('reply 1');
+      expect(stderr).not.toContain('No script ran');
+      expect((stderr + stdout).match(/Warning: another server .* such as redis-cli/g)).toHaveLength(1);
+    });
+  },
+);
 
 it('starts a server for coverage with --port, and refuses a port that is in use', async () => {
   const free = await freePort();

@@ -261,8 +261,9 @@ describe.skipIf(findOnPath('redis-server') === undefined || !canCreateNamespace(
     });
     afterAll(() => namespace.close());
 
-    it.each(CASES)('allows what redis-server allows, configured by %s with %j', (source, lines) =>
-      compare(source, lines),
+    it.each(sampleCases(CASES, 15))(
+      'allows what redis-server allows, configured by %s with %j',
+      (source, lines) => compare(source, lines),
     );
 
     it.each([

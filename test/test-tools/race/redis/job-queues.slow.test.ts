@@ -5,7 +5,7 @@ import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import { afterAll, describe, expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
-import { quickOrFull } from '../../../support/effort.ts';
+import { sampleCases } from '../../../support/effort.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
 import { warningOf } from '../../../support/race/warning.ts';
 import { sleep } from '../applications/application.ts';
@@ -44,9 +44,7 @@ const LIBRARIES: Record<string, Library> = {
   },
 };
 
-// BullMQ's searches take longest, and it has a test of its own below.
-describe.each(quickOrFull(['Bee-Queue'], Object.keys(LIBRARIES)))('%s', (name) => {
-  const { add, work } = LIBRARIES[name]!;
+describe.each(sampleCases(Object.entries(LIBRARIES), 1))('%s', (_, { add, work }) => {
   const topUp = (amount: number) => (client: Redis) => add(client, { amount });
   const options = { clients: [topUp(5), topUp(7)], sharesMemory: false };
 
