@@ -197,13 +197,14 @@ export class Shutdown {
   }
 
   async #stopServices(): Promise<void> {
-    const { context, cleanUps, releaseFeed } = this.#services;
+    const { context, cleanUps, recovery, releaseFeed } = this.#services;
     const { sharedTimer, endOfTick, endOfTurn, batchers, settings } = context;
     const cleanUpMs = cleanUps.size > 0 ? instanceTimeoutOf(settings, settings.ttlMs) : 0;
     await sleep(settings.world, cleanUpMs, undefined, wakerOf(Promise.all(cleanUps)));
     releaseFeed.close();
     sharedTimer.fireAll();
     await Promise.all([endOfTick.whenDrained(), endOfTurn.whenDrained()]); // Flushes the releases queued by the steps above.
+    recovery.stopRequests();
     await Promise.all(batchers.map((batcher) => batcher.close()));
     sharedTimer.stopIfIdle();
   }

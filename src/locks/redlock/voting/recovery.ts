@@ -38,6 +38,9 @@ type RecoveryVote = Verdict | RecordState;
 export class Recovery {
   readonly #context: QuorumContext;
   readonly #stateByRecord = new Map<string, RecordRecoveryState>();
+  /** Each ends the wait for one unanswered request. */
+  readonly #waits = new Set<() => void>();
+  #isStopped = false;
 
   constructor(context: QuorumContext) {
     this.#context = context;
@@ -119,6 +122,12 @@ export class Recovery {
 
   close(): void {
     for (const { graceEndTimer } of this.#stateByRecord.values()) graceEndTimer?.cancel();
+  }
+
+  /** Gives up on the unanswered requests and sends no more, so that their timeouts don't keep a closed process alive. */
+  stopRequests(): void {
+    this.#isStopped = true;
+    for (const endWait of this.#waits) endWait();
   }
 
   #scheduleRejoin(key: string, states: readonly RecordState[]): void {
@@ -210,16 +219,20 @@ export class Recovery {
     args: readonly string[],
   ): Promise<unknown> {
     const { batchers, settings } = this.#context;
+    if (this.#isStopped) return Promise.resolve(undefined);
     const batcher = batchers[instance]!;
     const request: Request = { script, keys: [], args, firstKey: batcher.restartRecordKeyFor(key) };
     return new Promise((resolve) => {
       const isDown = batcher.instance.connectionError?.() !== undefined;
       const afterMs = isDown ? instanceTimeoutOf(settings, settings.maxTtlMs) : replyTimeoutMs(settings, 0);
-      const timer = settings.world.setTimer(() => resolve(undefined), afterMs, { keepsAlive: true });
-      batcher.send(request, (answer) => {
+      const endWait = (answer?: unknown) => {
         timer.cancel();
+        this.#waits.delete(endWait);
         resolve(answer);
-      });
+      };
+      const timer = settings.world.setTimer(() => endWait(), afterMs, { keepsAlive: true });
+      this.#waits.add(endWait);
+      batcher.send(request, endWait);
     });
   }
 }

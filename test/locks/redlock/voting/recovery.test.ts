@@ -1,5 +1,5 @@
 /** How a new quorum is initialised, and how an instance that has lost its data rejoins it. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { quorumOf } from '../../../../src/locks/redlock/core/quorum.ts';
 import { planRecovery, type RecordState } from '../../../../src/locks/redlock/core/recovery-plan.ts';
 import type { LockUnavailable } from '../../../../src/locks/redlock/error.ts';
@@ -313,4 +313,28 @@ describe('an instance that has lost its data', () => {
     expect(tookMs).toBeLessThan(4_000);
     expect((value as Lock).token).toBeGreaterThan(held.token);
   });
+});
+
+it('close() leaves no timer for a record that a server has yet to return', async () => {
+  const { nodes, trueClock, client } = quorumFixture(3);
+  const world = new DriftingWorld(trueClock);
+  const pending = new Set<object>();
+  vi.spyOn(world, 'setTimer').mockImplementation((callback, delayMs) => {
+    const timer = trueClock.setTimer(() => pending.delete(timer) && callback(), delayMs);
+    pending.add(timer);
+    return { cancel: () => void pending.delete(timer) };
+  });
+  const locks = client({ world });
+  await (await locks.acquire('a')).release();
+  const link = vi.fn<Node['linkBehaviour']>((script) =>
+    script === 'inspect' ? { fault: 'answer-lost' } : {},
+  );
+  nodes[1]!.linkBehaviour = link;
+  nodes[0]!.restartEmpty();
+  nodes[0]!.reconnect();
+  while (!link.mock.calls.flat().includes('inspect') && trueClock.monotonicMs() < 60_000)
+    await advanceTime(trueClock, 10, 10);
+  expect(link).toHaveBeenCalledWith('inspect');
+  await advanceUntilSettled(trueClock, locks.close());
+  expect(pending.size).toBe(0);
 });
