@@ -10,6 +10,9 @@ interface Internals {
   addBuiltinCommand?(name: string): void;
   readonly connectionPool?: { getInstanceByKey?(address: string | undefined): object | undefined };
   readonly offlineQueue?: Partial<OfflineQueue> | null;
+  /** The unanswered commands of the current connection, and those that are to be resent from the previous one. */
+  readonly commandQueue?: unknown;
+  readonly prevCommandQueue?: unknown;
   readonly condition?: { readonly select?: unknown } | null;
   readonly manuallyClosing?: unknown;
   reconnectTimeout?: unknown;
@@ -53,6 +56,7 @@ interface OfflineQueue {
 }
 
 export interface QueuedCommand {
+  readonly name?: unknown;
   reject(error: Error): void;
 }
 
@@ -142,6 +146,18 @@ export function offlineQueueLengthOf(client: object): number {
 export function queuedCommandOf(item: unknown): QueuedCommand | undefined {
   const command = (item as { readonly command?: unknown } | null | undefined)?.command;
   return hasMethod(command, 'reject') ? (command as QueuedCommand) : undefined;
+}
+
+/**
+ * Whether the client's unanswered commands leave a transaction open, so that its next command would join it. Without the
+ * queues, a function library that is sent after a reconnect can add a reply to that transaction.
+ */
+export function hasPendingMulti(client: object): boolean {
+  const { commandQueue, prevCommandQueue, offlineQueue } = internalsOf(client);
+  const names = [commandQueue, prevCommandQueue, offlineQueue]
+    .flatMap((queue) => (hasMethod(queue, 'toArray') ? (queue as { toArray(): unknown[] }).toArray() : []))
+    .map((item) => String(queuedCommandOf(item)?.name).toUpperCase());
+  return names.findLast((name) => ['MULTI', 'EXEC', 'DISCARD'].includes(name)) === 'MULTI';
 }
 
 /** Without `condition`, the locks can't follow a planned failover, and fail with READONLY until the client reconnects. */

@@ -186,7 +186,8 @@ function createLibraryFunction<Args extends readonly unknown[], Reply>(
     const operands = splitKeysAndArguments(expected, args);
     queueFunctionCall(pipeline, name, operands);
     const client = findPipelineClient(pipeline);
-    if (client !== undefined) loader.sendAhead(client, getTransport(client).connectionFor(operands.keys));
+    if (client !== undefined)
+      loader.sendAheadOfPipeline(client, getTransport(client).connectionFor(operands.keys));
   };
   return Object.assign(run, { buffer, addTo, library, files }) as unknown as ClientFunction<Args, Reply>;
 }

@@ -3,6 +3,7 @@
 import type { Send } from '../../client/direct-command.ts';
 import { whenResponsive } from '../../client/engine/transport.ts';
 import { withoutReconnectOnError } from '../../client/ioredis/expected-error.ts';
+import { hasPendingMulti } from '../../client/ioredis/internals.ts';
 import { type CallingClient, callOnIoredis } from '../../client/ioredis/transport.ts';
 import { identityOf } from '../../client/ioredis/wrapper.ts';
 import {
@@ -109,7 +110,10 @@ function toReconnectingIoredis(client: Ioredis): Reconnecting | undefined {
   if (!hasMethod(client, 'on')) return undefined;
   const onReconnect: Reconnecting['onReconnect'] = (listener) => {
     if (!hasMethod(client, 'nodes'))
-      return addSharedListener(client, 'ready', () => listener(createQuietSend(client)));
+      return addSharedListener(client, 'ready', () => {
+        // ioredis has just sent its offline queue. Inside a transaction, a load would shift EXEC's replies.
+        if (!hasPendingMulti(client)) listener(createQuietSend(client));
+      });
     addSharedListener(client, '+node', (added) => {
       const master = client.nodes('master').find((node) => node === added);
       if (master !== undefined && client.status === 'ready') listener(createQuietSend(master));
@@ -209,10 +213,11 @@ function listNodeRedisMasters(cluster: NodeRedis): readonly Master[] {
  * lazy one, because a command would connect it, and the application's own `connect()` would then throw.
  */
 export function findPipelineClient(pipeline: object): ScriptClient | undefined {
-  const { redis } = pipeline as { readonly redis?: ScriptClient & Pick<Ioredis, 'status'> };
+  const { redis } = pipeline as { readonly redis?: ScriptClient & Pick<Ioredis, 'status' | 'nodes'> };
   if (!hasMethod(redis, 'fcall') || redis?.status === 'wait') return undefined;
-  // A cluster stays ready while its nodes reconnect.
-  return redis?.status !== 'ready' || hasMethod(redis, 'nodes') ? redis : undefined;
+  if (redis?.status !== 'ready') return redis;
+  // A cluster stays ready while its nodes reconnect. Sending MULTI by hand only works if it has a single master.
+  return hasMethod(redis, 'nodes') && redis.nodes('master').length > 1 ? redis : undefined;
 }
 
 /** Queues FCALL in a pipeline or transaction of ioredis, node-redis or GLIDE. */

@@ -5,6 +5,7 @@
 import { findObserver } from '../../base/debug/observer.ts';
 import { isError } from '../../base/error.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
+import { hasPendingMulti } from '../../client/ioredis/internals.ts';
 import type { ScriptClient } from '../../client/script/call.ts';
 import { type Connection, markSent, wasSent } from '../../client/transport/connection.ts';
 import { type Master, withMasters } from './function-client.ts';
@@ -55,6 +56,12 @@ export class LibraryLoader {
       ),
     ).catch(() => {});
     markSent(connection, this.#name);
+  }
+
+  /** Sends the library ahead of an ioredis pipeline, unless it would join a transaction and shift EXEC's replies. */
+  sendAheadOfPipeline(client: ScriptClient, connection: Connection | undefined): void {
+    if (connection !== undefined && !wasSent(connection, this.#name) && !hasPendingMulti(client))
+      this.sendAhead(client, connection);
   }
 
   /**

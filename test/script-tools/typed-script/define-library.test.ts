@@ -183,6 +183,20 @@ it("adds no reply to ioredis's inline transaction if another client has loaded t
   expect(await ioredis.exec()).toEqual([[null, [1, 'ok']]]);
 });
 
+it('adds no reply to an inline transaction on a cluster with one shard', async () => {
+  const single = await Cluster.start({ masters: 1 });
+  onTestFinished(() => single.close());
+  const client = new IoCluster(single.addresses);
+  onTestFinished(() => client.disconnect());
+  const add = addBy(1);
+  await add.library.load(single.masterOf('a').engine);
+  await client.multi({ pipeline: false });
+  const pipeline = client.pipeline();
+  add.addTo(pipeline, 'a');
+  await pipeline.exec();
+  expect(await client.exec()).toEqual([[null, [1, 'ok']]]);
+});
+
 it('load() waits for every master', async () => {
   const stalled = masters.find((each) => each !== cluster.masterOf('a').engine)!;
   stalled.stall();

@@ -1,5 +1,7 @@
 /** Runs one table of faults on redis-server against a typed function, with a typed script as its control. */
 import { Cluster, Redis } from 'ioredis';
+import Redis50 from 'ioredis-5.0';
+import { Redis as Valkey } from 'iovalkey';
 import { createClient, createCluster } from 'redis';
 import { createClient as createClient4 } from 'redis-4.7';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -36,6 +38,7 @@ function defineVersion(command: 'INCR' | 'EXISTS') {
   const keyOf = (index: number) => `{b}${name}:${index}`;
   return {
     library,
+    queueFunction: (batch: ScriptPipeline) => callers[1]!.addTo(batch, keyOf(1)),
     /** Resolves to the script's and the function's reply or error code. */
     call: (client: Client) =>
       Promise.all(
@@ -121,6 +124,42 @@ describe.skipIf(!oracleAvailable).each<[string, (port: number) => Promise<Client
     await expect(next.library.load(client)).rejects.toThrow(code);
     await server.call(...repair.split(' '));
     expect(await next.call(client)).toEqual([0, 0]);
+  });
+});
+
+describe.skipIf(!oracleAvailable).each([
+  ['ioredis', Redis],
+  ['ioredis 5.0', Redis50 as unknown as typeof Redis],
+  ['iovalkey', Valkey as unknown as typeof Redis],
+])('if %s sends MULTI by hand while it reconnects', (_, Client) => {
+  async function startReconnecting() {
+    const [server, version] = [await RedisProcess.start(), defineVersion('INCR')];
+    onTestFinished(() => server.stop());
+    const client = new Client(server.port, host, IOREDIS);
+    await version.library.load(await open(client));
+    await new Promise((resolve) => client.once('reconnecting', resolve).disconnect(true));
+    return { client, version };
+  }
+
+  it('the reconnect adds no reply to EXEC', async () => {
+    const { client } = await startReconnecting();
+    await client.multi({ pipeline: false });
+    await client.incr('a');
+    expect(await client.exec()).toEqual([[null, 1]]);
+  });
+
+  it('addTo adds only the reply of its function', async () => {
+    const { client, version } = await startReconnecting();
+    const [opened, batch] = [client.call('MULTI'), client.pipeline()];
+    version.queueFunction(batch);
+    await Promise.all([opened, batch.exec()]);
+    expect(await client.exec()).toEqual([[null, 1]]);
+  });
+
+  it.each(['EXEC', 'DISCARD'])('the library is sent again if %s is queued too', async (end) => {
+    const { client, version } = await startReconnecting();
+    await Promise.all([client.call('FUNCTION', 'FLUSH'), client.call('MULTI'), client.call(end)]);
+    expect(await version.transact(client)).toEqual([1, 1]);
   });
 });
 
