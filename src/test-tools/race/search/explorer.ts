@@ -37,7 +37,13 @@ import {
 import { type Collision, findCollision } from './same-millisecond.ts';
 import { createLateReplyStrategy, splitsInitialOperations } from './shared-connection.ts';
 import { dropCallers, removeContextSwitches } from './shrink.ts';
-import { differsOnlyInResults, endsSearch, finishWithoutLoss, type SweepCoverage, sweep } from './sweep.ts';
+import {
+  differsOnlyInResults,
+  endsSearch,
+  FAULT_FREE_PREEMPTION_BOUND,
+  type SweepCoverage,
+  sweep,
+} from './sweep.ts';
 
 /** With more callers than this, the search first tries the callers two at a time. */
 const MAX_CALLERS_WITHOUT_PAIRS = 3;
@@ -304,18 +310,31 @@ export class Explorer {
     const serialFailure = pairFailure ?? (await search.explore(0, SYSTEMATIC_BUDGET_FRACTION));
     if (serialFailure !== undefined) return serialFailure;
     if (search.preemptionBound >= 0) this.#checkCallerFailures();
-    const faultFreeSearch = this.#getOrCreateSearch({ ...allCallersScope, isFaultFree: true });
+    const faultFreeScope = { ...allCallersScope, isFaultFree: true };
+    const faultFreeSearch = this.#getOrCreateSearch(faultFreeScope);
     const swept = await runner.budget.withRefund(() =>
       sweep(runner, (run) => this.#checkRun(run), faultFreeSearch),
     );
-    if (swept !== undefined && 'moves' in swept) return this.#removeContextSwitches(swept);
-    if (swept !== undefined) this.#includeTrailingWork();
-    if (swept !== undefined && endsSearch(runner, swept)) {
-      const finished = await finishWithoutLoss(faultFreeSearch, swept);
-      return 'moves' in finished ? finished : { ...ONLY_SERIAL_COVERAGE, sweep: finished };
-    }
-    const result = await this.#exploreInterleavings(search, pairs);
-    return 'moves' in result ? result : { ...result, sweep: swept };
+    if (swept === undefined) return this.#exploreInterleavings(search, pairs);
+    if ('moves' in swept) return this.#removeContextSwitches(swept);
+    this.#includeTrailingWork();
+    let result: Run | SearchCoverage = ONLY_SERIAL_COVERAGE;
+    if (!endsSearch(runner, swept)) result = await this.#exploreInterleavings(search, pairs);
+    else if (swept.mayFailWithoutLoss) result = await this.#exploreWithoutLoss(faultFreeScope);
+    if ('moves' in result) return result;
+    const bound = Math.max(search.preemptionBound, faultFreeSearch.preemptionBound);
+    const isFaultFreeSearchCutShort = swept.mayFailWithoutLoss && bound < FAULT_FREE_PREEMPTION_BOUND;
+    return { ...result, sweep: { ...swept, isFaultFreeSearchCutShort } };
+  }
+
+  /** Searches for ordinary race conditions, which ending after the sweep would hide. If there are too many schedules, it samples them. */
+  async #exploreWithoutLoss(scope: RunScope): Promise<Run | SearchCoverage> {
+    const search = this.#getOrCreateSearch(scope);
+    const failure = await search.explore(FAULT_FREE_PREEMPTION_BOUND, SYSTEMATIC_BUDGET_FRACTION);
+    if (failure !== undefined) return failure;
+    if (search.preemptionBound >= FAULT_FREE_PREEMPTION_BOUND) return ONLY_SERIAL_COVERAGE;
+    const sampled = await this.#runRandomSchedules(scope);
+    return typeof sampled === 'number' ? ONLY_SERIAL_COVERAGE : sampled;
   }
 
   async #exploreInterleavings(
@@ -338,7 +357,7 @@ export class Explorer {
       if (memoryFailure) return memoryFailure;
       this.#includeTrailingWork();
     }
-    const randomScheduleCount = await this.#runRandomSchedules(search);
+    const randomScheduleCount = await this.#runRandomSchedules(runner.allCallersScope);
     if (typeof randomScheduleCount !== 'number') return randomScheduleCount;
     return {
       preemptionBound: search.preemptionBound,
@@ -405,14 +424,15 @@ export class Explorer {
   }
 
   /** Runs random schedules. Returns how many have passed, or the first that fails. */
-  async #runRandomSchedules({ preemptionBound }: ContextBoundedSearch): Promise<Run | number> {
+  async #runRandomSchedules(scope: RunScope): Promise<Run | number> {
     const runner = this.#runner;
+    const { preemptionBound } = this.#getOrCreateSearch(scope);
     // The default check needs the outcomes of all serial executions.
     if (preemptionBound === UNLIMITED || (runner.usesDefaultCheck && preemptionBound < 0)) return 0;
     const strategy = createRandomStrategy();
     let count = 0;
     for (; !runner.budget.isExhausted(); count++) {
-      const run = await this.#checkRun(await runner.run(runner.allCallersScope, strategy));
+      const run = await this.#checkRun(await runner.run(scope, strategy));
       if (run.problem !== undefined) return this.#removeContextSwitches(run);
     }
     return count;

@@ -20,6 +20,8 @@ const SCHEDULES_PER_SIMPLE_ORDER = 20;
 /** The search without a loss covers one preemption, and then tries this many schedules with two. */
 const MAX_DEEPER_FAULT_FREE_RUNS = 50;
 
+export const FAULT_FREE_PREEMPTION_BOUND = 2;
+
 export interface SweepCoverage {
   readonly isFinished: boolean;
   readonly passedCount: number;
@@ -33,7 +35,7 @@ export interface SweepCoverage {
   readonly interleavingCount: number;
   /** Whether a caller takes several locks, or has steps outside its lock. */
   readonly mayFailWithoutLoss: boolean;
-  /** Whether the budget ran out in `finishWithoutLoss`. */
+  /** Whether the budget ran out before the search without a loss had reached `FAULT_FREE_PREEMPTION_BOUND`. */
   readonly isFaultFreeSearchCutShort?: boolean;
 }
 
@@ -97,17 +99,8 @@ function hasUnlockedStep({ events }: Run): boolean {
 }
 
 async function searchWithoutLoss(search: ContextBoundedSearch): Promise<Run | undefined> {
-  return (await search.explore(1, 1)) ?? search.explore(2, 1, MAX_DEEPER_FAULT_FREE_RUNS);
-}
-
-/** Tries the remaining schedules with two preemptions and no loss. Otherwise, ending after the sweep would hide ordinary races. */
-export async function finishWithoutLoss(
-  search: ContextBoundedSearch,
-  coverage: SweepCoverage,
-): Promise<Run | SweepCoverage> {
-  if (!coverage.mayFailWithoutLoss) return coverage;
   return (
-    (await search.explore(2, 1)) ?? { ...coverage, isFaultFreeSearchCutShort: search.preemptionBound < 2 }
+    (await search.explore(1, 1)) ?? search.explore(FAULT_FREE_PREEMPTION_BOUND, 1, MAX_DEEPER_FAULT_FREE_RUNS)
   );
 }
 

@@ -90,7 +90,16 @@ describe('if nothing but the sweep fits the budget', () => {
     await expect(search).rejects.toThrow(RaceFound);
   });
 
-  it('it finds such a race among many other steps', async () => {
+  it.each(['systematic', 'random'])('%s schedules find such a race among many other steps', async (kind) => {
+    // After the sweep, only the last share of the budget is left.
+    if (kind === 'random')
+      vi.spyOn(Budget.prototype, 'mayFit').mockImplementation(() => {
+        let checksLeft = 150;
+        vi.spyOn(Budget.prototype, 'isExhausted').mockImplementation(
+          (share = 1) => share < 1 || (share === 1 && checksLeft-- <= 0),
+        );
+        return false;
+      });
     const redis = connect();
     const locks = new Redlock([redis]);
     const report = async (count: number) => {
