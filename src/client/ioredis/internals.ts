@@ -13,6 +13,8 @@ interface Internals {
   /** The unanswered commands of the current connection, and those that are to be resent from the previous one. */
   readonly commandQueue?: unknown;
   readonly prevCommandQueue?: unknown;
+  /** On a pipeline: how many of its MULTI commands have no EXEC yet. */
+  readonly _transactions?: unknown;
   readonly condition?: { readonly select?: unknown } | null;
   readonly manuallyClosing?: unknown;
   reconnectTimeout?: unknown;
@@ -158,6 +160,11 @@ export function hasPendingMulti(client: object): boolean {
     .flatMap((queue) => (hasMethod(queue, 'toArray') ? (queue as { toArray(): unknown[] }).toArray() : []))
     .map((item) => String(queuedCommandOf(item)?.name).toUpperCase());
   return names.findLast((name) => ['MULTI', 'EXEC', 'DISCARD'].includes(name)) === 'MULTI';
+}
+
+/** Whether a pipeline has a MULTI of its own. Without `_transactions`, it gets a function library in fewer cases. */
+export function isTransaction(pipeline: object): boolean {
+  return Number(internalsOf(pipeline)._transactions) > 0;
 }
 
 /** Without `condition`, the locks can't follow a planned failover, and fail with READONLY until the client reconnects. */

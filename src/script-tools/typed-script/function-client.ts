@@ -3,7 +3,7 @@
 import type { Send } from '../../client/direct-command.ts';
 import { whenResponsive } from '../../client/engine/transport.ts';
 import { withoutReconnectOnError } from '../../client/ioredis/expected-error.ts';
-import { hasPendingMulti } from '../../client/ioredis/internals.ts';
+import { hasPendingMulti, isTransaction } from '../../client/ioredis/internals.ts';
 import { type CallingClient, callOnIoredis } from '../../client/ioredis/transport.ts';
 import { identityOf } from '../../client/ioredis/wrapper.ts';
 import {
@@ -109,11 +109,13 @@ function createQuietSend(client: Ioredis): Send {
 function toReconnectingIoredis(client: Ioredis): Reconnecting | undefined {
   if (!hasMethod(client, 'on')) return undefined;
   const onReconnect: Reconnecting['onReconnect'] = (listener) => {
-    if (!hasMethod(client, 'nodes'))
-      return addSharedListener(client, 'ready', () => {
-        // ioredis has just sent its offline queue. Inside a transaction, a load would shift EXEC's replies.
-        if (!hasPendingMulti(client)) listener(createQuietSend(client));
-      });
+    const hasNodes = hasMethod(client, 'nodes');
+    addSharedListener(client, 'ready', () => {
+      // ioredis has just sent its offline queue. Inside a transaction, a load would shift EXEC's replies.
+      for (const node of hasNodes ? client.nodes('master') : [client])
+        if (!hasPendingMulti(node)) listener(createQuietSend(node));
+    });
+    if (!hasNodes) return;
     addSharedListener(client, '+node', (added) => {
       const master = client.nodes('master').find((node) => node === added);
       if (master !== undefined && client.status === 'ready') listener(createQuietSend(master));
@@ -208,14 +210,14 @@ function listNodeRedisMasters(cluster: NodeRedis): readonly Master[] {
 }
 
 /**
- * Returns the client that will send a pipeline, if the pipeline may overtake the load that follows a reconnect. Only ioredis
- * reveals it. A connected client is left alone, because it may be inside MULTI, where a load would shift EXEC's replies. So is a
- * lazy one, because a command would connect it, and the application's own `connect()` would then throw.
+ * Returns the client that will send a pipeline, if a load may go ahead of it. Only ioredis reveals it. A lazy client is left
+ * alone, because a command would connect it, and the application's own `connect()` would then throw. So is a connected one,
+ * because it may be inside a MULTI that was sent by hand. Transactions can't be nested, so a transaction rules that out.
  */
 export function findPipelineClient(pipeline: object): ScriptClient | undefined {
   const { redis } = pipeline as { readonly redis?: ScriptClient & Pick<Ioredis, 'status' | 'nodes'> };
   if (!hasMethod(redis, 'fcall') || redis?.status === 'wait') return undefined;
-  if (redis?.status !== 'ready') return redis;
+  if (redis?.status !== 'ready' || isTransaction(pipeline)) return redis;
   // A cluster stays ready while its nodes reconnect. Sending MULTI by hand only works if it has a single master.
   return hasMethod(redis, 'nodes') && redis.nodes('master').length > 1 ? redis : undefined;
 }

@@ -183,13 +183,31 @@ it("adds no reply to ioredis's inline transaction if another client has loaded t
   expect(await ioredis.exec()).toEqual([[null, [1, 'ok']]]);
 });
 
-it('adds no reply to an inline transaction on a cluster with one shard', async () => {
+async function startOneShard() {
   const single = await Cluster.start({ masters: 1 });
   onTestFinished(() => single.close());
-  const client = new IoCluster(single.addresses);
+  const client = new IoCluster(single.addresses, { clusterRetryStrategy: () => 1 });
   onTestFinished(() => client.disconnect());
-  const add = addBy(1);
-  await add.library.load(single.masterOf('a').engine);
+  return { client, master: single.masterOf('a').engine, add: addBy(1) };
+}
+
+it.each(['multi', 'pipeline'] as const)(
+  '%s() has its library after a whole cluster has reconnected',
+  async (kind) => {
+    const { client, master, add } = await startOneShard();
+    await client.ping();
+    await add.library.load(client);
+    master.call('FUNCTION', 'FLUSH');
+    await new Promise((resolve) => client.once('ready', resolve).disconnect(true));
+    const batch = client[kind]();
+    add.addTo(batch, 'a');
+    expect(await batch.exec()).toEqual([[null, [1, 'ok']]]);
+  },
+);
+
+it('adds no reply to an inline transaction on a cluster with one shard', async () => {
+  const { client, master, add } = await startOneShard();
+  await add.library.load(master);
   await client.multi({ pipeline: false });
   const pipeline = client.pipeline();
   add.addTo(pipeline, 'a');

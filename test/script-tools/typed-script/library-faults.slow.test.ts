@@ -159,6 +159,15 @@ describe.skipIf(!oracleAvailable).each([
   it.each(['EXEC', 'DISCARD'])('the library is sent again if %s is queued too', async (end) => {
     const { client, version } = await startReconnecting();
     await Promise.all([client.call('FUNCTION', 'FLUSH'), client.call('MULTI'), client.call(end)]);
+    const batch = client.pipeline();
+    version.queueFunction(batch);
+    expect(await batch.exec()).toEqual([[null, 1]]);
+  });
+
+  it('the next multi() gets the library that the reconnect has skipped', async () => {
+    const { client, version } = await startReconnecting();
+    await Promise.all([client.call('FUNCTION', 'FLUSH'), client.call('MULTI')]);
+    await client.exec();
     expect(await version.transact(client)).toEqual([1, 1]);
   });
 });
