@@ -55,6 +55,7 @@ const SYSTEMATIC_BUDGET_FRACTION = 0.7;
 export const SHARED_MEMORY_PREEMPTION_BOUND = 2;
 /** The fraction of the budget up to which the search goes beyond that bound. */
 const EXTRA_SEARCH_BUDGET_FRACTION = 0.6;
+const RUNS_PER_TURN = { systematic: 70, random: 30 };
 const MAX_RESTARTS = 100;
 const MAX_WAIT_MULTIPLIER = 16;
 const UNLIMITED = Number.POSITIVE_INFINITY;
@@ -327,14 +328,21 @@ export class Explorer {
     return { ...result, sweep: { ...swept, isFaultFreeSearchCutShort } };
   }
 
-  /** Searches for ordinary race conditions, which ending after the sweep would hide. If there are too many schedules, it samples them. */
+  /**
+   * Searches for ordinary race conditions, which ending after the sweep would hide. Systematic and random schedules take turns,
+   * because the test's timeout may end the search at any point.
+   */
   async #exploreWithoutLoss(scope: RunScope): Promise<Run | SearchCoverage> {
     const search = this.#getOrCreateSearch(scope);
-    const failure = await search.explore(FAULT_FREE_PREEMPTION_BOUND, SYSTEMATIC_BUDGET_FRACTION);
-    if (failure !== undefined) return failure;
-    if (search.preemptionBound >= FAULT_FREE_PREEMPTION_BOUND) return ONLY_SERIAL_COVERAGE;
-    const sampled = await this.#runRandomSchedules(scope);
-    return typeof sampled === 'number' ? ONLY_SERIAL_COVERAGE : sampled;
+    const strategy = createRandomStrategy();
+    while (!this.#runner.budget.isExhausted()) {
+      const failure = await search.explore(FAULT_FREE_PREEMPTION_BOUND, 1, RUNS_PER_TURN.systematic);
+      if (failure !== undefined) return failure;
+      if (search.preemptionBound >= FAULT_FREE_PREEMPTION_BOUND) break;
+      const sampled = await this.#runRandomSchedules(scope, strategy, RUNS_PER_TURN.random);
+      if (typeof sampled !== 'number') return sampled;
+    }
+    return ONLY_SERIAL_COVERAGE;
   }
 
   async #exploreInterleavings(
@@ -424,14 +432,17 @@ export class Explorer {
   }
 
   /** Runs random schedules. Returns how many have passed, or the first that fails. */
-  async #runRandomSchedules(scope: RunScope): Promise<Run | number> {
+  async #runRandomSchedules(
+    scope: RunScope,
+    strategy = createRandomStrategy(),
+    maxRuns = UNLIMITED,
+  ): Promise<Run | number> {
     const runner = this.#runner;
     const { preemptionBound } = this.#getOrCreateSearch(scope);
     // The default check needs the outcomes of all serial executions.
     if (preemptionBound === UNLIMITED || (runner.usesDefaultCheck && preemptionBound < 0)) return 0;
-    const strategy = createRandomStrategy();
     let count = 0;
-    for (; !runner.budget.isExhausted(); count++) {
+    for (; count < maxRuns && !runner.budget.isExhausted(); count++) {
       const run = await this.#checkRun(await runner.run(scope, strategy));
       if (run.problem !== undefined) return this.#removeContextSwitches(run);
     }
