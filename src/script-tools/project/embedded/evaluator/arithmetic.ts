@@ -21,6 +21,13 @@ export const OPERATORS: ReadonlyMap<string | undefined, Operator> = new Map<stri
 
 export const isString = (value: Value): boolean => value.kind === 'text' && !value.isNumber;
 
+/** A string that is only a guess, such as one branch of `a ? '3' : 6`, may be a number at run time. */
+export function mayBeNumber(value: Value): boolean {
+  if (value.kind !== 'text' || value.isNumber || value.isDoubtful) return true;
+  const known = value.fragments.filter((each) => each.kind === 'known');
+  return known.length > 0 && known.every(({ isGuess }) => isGuess);
+}
+
 /** @param start the offset of the literal, or of its minus sign */
 export function evaluateNumber(literal: string, start: number, scope: Scope): Value {
   const { file } = scope.sourceModule;

@@ -14,7 +14,7 @@ import {
   indexAfterClosingBracket,
   skipType,
 } from '../source/token-range.ts';
-import { applyOperator, evaluateNumber, isString, OPERATORS } from './arithmetic.ts';
+import { applyOperator, evaluateNumber, isString, mayBeNumber, OPERATORS } from './arithmetic.ts';
 import { evaluateCall } from './function-call.ts';
 import { evaluateArrowFunction, evaluateFunction } from './function-literal.ts';
 import { evaluateMethodCall, IGNORED_STRING_METHODS } from './method-call.ts';
@@ -131,13 +131,14 @@ export class ConstantEvaluator implements Evaluator {
       );
       this.#nestingDepth--;
       if (right.nextIndex === nextIndex + 1) break;
-      value =
-        symbol === '+' && (isString(value) || isString(right.value))
-          ? concatenate([
-              toFragments(value, [tokens[start], tokens[nextIndex - 1]], scope),
-              toFragments(right.value, [tokens[nextIndex + 1], tokens[right.nextIndex - 1]], scope),
-            ])
-          : applyOperator(operator, [value, right.value], tokens[start]!.start, scope);
+      const operands = [value, right.value] as const;
+      if (symbol === '+' && operands.some(isString)) {
+        const joined = concatenate([
+          toFragments(value, [tokens[start], tokens[nextIndex - 1]], scope),
+          toFragments(right.value, [tokens[nextIndex + 1], tokens[right.nextIndex - 1]], scope),
+        ]);
+        value = operands.every(mayBeNumber) ? this.doubt(joined) : joined;
+      } else value = applyOperator(operator, operands, tokens[start]!.start, scope);
       nextIndex = right.nextIndex;
     }
     return { value, nextIndex };

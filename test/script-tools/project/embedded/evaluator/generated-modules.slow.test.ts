@@ -377,7 +377,7 @@ it('never computes another value than Node for a random expression', () => {
       expect([isRecognised, shipped.filter((text) => text !== real)]).toEqual([true, []]);
       exactCount += shipped.length;
     }),
-    { numRuns: 1000 },
+    { numRuns: 1000, examples: [["6 + ('3' && 6)"], ["(N < 1 ? '3' : 6) + 6 + 60"]] },
   );
   expect(exactCount).toBeGreaterThan(500);
 });
