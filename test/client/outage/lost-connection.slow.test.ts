@@ -75,6 +75,13 @@ async function startProxy(port: number) {
 async function waitThroughDrop(row: ClientRow, { block, wait }: Wait, dropsAt: number, context: TestContext) {
   const engine = new Engine();
   const proxy = await startProxy((await engine.listen()).port as number);
+  let step = 'connecting';
+  // A timeout alone doesn't say which of the concurrent waits hangs, or where.
+  context.signal.addEventListener('abort', () => {
+    if (step === 'done') return;
+    const [keys, clients] = [engine.call('KEYS', '*'), engine.call('CLIENT', 'LIST')];
+    console.error('Unfinished wait:', { dropsAt, step, proxy: proxy.state, keys, clients });
+  });
   const { client, end } = await row.open(proxy.port);
   (client as { on?(event: string, listener: () => void): unknown }).on?.('error', () => {});
   context.onTestFinished(async () => {
@@ -82,20 +89,28 @@ async function waitThroughDrop(row: ClientRow, { block, wait }: Wait, dropsAt: n
     proxy.close();
     await engine.close();
   });
+  step = 'blocking the lock';
   const held = await block(engine);
   proxy.state.dropsAt = dropsAt;
   const waiting = wait(client, context.onTestFinished).then(
     () => 'granted',
     (error: Error) => `after a drop at request ${dropsAt}: ${error.message}`,
   );
+  step = 'waiting before the release';
+  let outcome: string | undefined;
+  void waiting.then((result) => (outcome = result));
   await until(
     'the moment to release',
-    () => proxy.state.requests >= (dropsAt > 0 ? dropsAt : REQUESTS),
+    () => outcome !== undefined || proxy.state.requests >= (dropsAt > 0 ? dropsAt : REQUESTS),
     TIMEOUT_MS,
   );
+  expect(outcome).toBeUndefined();
   if (dropsAt < 0) proxy.state.dropsAt = proxy.state.requests - dropsAt;
+  step = 'releasing';
   await held.release();
+  step = 'waiting after the release';
   expect(await waiting).toBe('granted');
+  step = 'done';
 }
 
 const TITLES = [
