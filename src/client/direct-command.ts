@@ -4,6 +4,8 @@
  * too, and ioredis would resend ours forever. So they are first tried on a connection of their own.
  */
 
+import { whenAborted } from '../base/abort.ts';
+
 /** Sends one command as is. */
 export type Send = (command: readonly string[]) => Promise<unknown>;
 
@@ -37,20 +39,25 @@ export function guardDirectCommands(client: object, send: Send, open: OpenProbeC
 
 async function probeCommands(open: OpenProbeConnection): Promise<void> {
   const closing = new AbortController();
-  const timeout = AbortSignal.timeout(PROBE_TIMEOUT_MS);
-  timeout.addEventListener('abort', () => closing.abort());
   try {
-    const connection = await connect(open, closing.signal);
-    // An error reply, as from an ACL, does no harm.
-    await Promise.allSettled(PROBE_COMMANDS.map((command) => connection?.send(command)));
-    timeout.throwIfAborted();
-    if (connection?.isOpen() === false)
-      throw new Error(
-        'the server closes the connection when it receives INFO or CONFIG, as a proxy such as twemproxy does',
-      );
+    // A client that is closed while it connects may never settle.
+    await Promise.race([
+      whenAborted(AbortSignal.timeout(PROBE_TIMEOUT_MS)),
+      tryCommands(open, closing.signal),
+    ]);
   } finally {
     closing.abort();
   }
+}
+
+async function tryCommands(open: OpenProbeConnection, signal: AbortSignal): Promise<void> {
+  const connection = await connect(open, signal);
+  // An error reply, as from an ACL, does no harm.
+  await Promise.allSettled(PROBE_COMMANDS.map((command) => connection?.send(command)));
+  if (connection?.isOpen() === false)
+    throw new Error(
+      'the server closes the connection when it receives INFO or CONFIG, as a proxy such as twemproxy does',
+    );
 }
 
 /** Resolves to undefined if the server doesn't accept a second connection, so that the commands can't be tried first. */

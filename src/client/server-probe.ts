@@ -4,6 +4,7 @@
  * The probe has its own connection. Failed attempts on the user's client would count towards its limit on retries,
  * and make it reject the application's commands sooner.
  */
+import { whenAborted } from '../base/abort.ts';
 import type { World } from '../base/world.ts';
 import type { ConnectionWatch } from './connection-watch.ts';
 
@@ -101,7 +102,11 @@ export async function sendOnNewConnection(
   const closing = new AbortController();
   const timer = world.setTimer(() => closing.abort(), PROBE_TIMEOUT_MS);
   try {
-    await (await open(closing.signal)).send(command);
+    // A client that is closed while it connects may never settle.
+    await Promise.race([
+      whenAborted(closing.signal),
+      open(closing.signal).then((connection) => connection.send(command)),
+    ]);
   } finally {
     timer.cancel();
     closing.abort();

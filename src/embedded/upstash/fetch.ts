@@ -1,4 +1,5 @@
 /** Answers a `fetch` request in Upstash's REST protocol without a socket. Any token is accepted. */
+import { whenAborted } from '../../base/abort.ts';
 import type { Core } from '../core/core.ts';
 import { MAX_BODY_BYTES, requestTooLargeError } from './limit.ts';
 import { checkMethod, parseRequest, type RestCall } from './request.ts';
@@ -22,16 +23,12 @@ async function answerRequest(core: Core, session: RestSession, request: Request)
     const call = await readCall(request);
     request.signal.throwIfAborted();
     if (call.kind === 'stream') return streamResponse(core, call, request.signal);
+    // A stalled or paused server may hold the request up.
     return respond(await Promise.race([session.run(call), whenAborted(request.signal)]));
   } catch (error) {
     request.signal.throwIfAborted();
     return respond(failureResponse(core, error));
   }
-}
-
-/** Rejects when the signal aborts, which ends a request that a stalled or paused server holds up. */
-function whenAborted(signal: AbortSignal): Promise<never> {
-  return new Promise((_, reject) => signal.addEventListener('abort', reject, { once: true }));
 }
 
 /** @throws RestError */
