@@ -14,6 +14,11 @@ const MOMENTS = [...Array.from({ length: REQUESTS }, (_, index) => index + 1), -
 /** The soak runs over a hundred waits at once in this process. */
 const TIMEOUT_MS = 180_000;
 const HELD = { ttlMs: 600_000 };
+/**
+ * So many waits can block the event loop for five seconds. In node-redis 6.0, unsent commands then time out and corrupt
+ * the client's queue, after which it sends nothing. This is the workaround from docs/reference/lock-deployments.md.
+ */
+const NO_TIMEOUT = { commandOptions: { timeout: 0 } };
 const REQUEST_PATTERN = /\r\n(evalsha|eval|subscribe)\r\n/i;
 
 interface Wait {
@@ -82,7 +87,10 @@ async function waitThroughDrop(row: ClientRow, { block, wait }: Wait, dropsAt: n
     const [keys, clients] = [engine.call('KEYS', '*'), engine.call('CLIENT', 'LIST')];
     console.error('Unfinished wait:', { dropsAt, step, proxy: proxy.state, keys, clients });
   });
-  const { client, end } = await row.open(proxy.port);
+  const { client, end } = await row.open(
+    proxy.port,
+    row.title.endsWith('node-redis 6.0.0') ? NO_TIMEOUT : {},
+  );
   (client as { on?(event: string, listener: () => void): unknown }).on?.('error', () => {});
   context.onTestFinished(async () => {
     await end();
