@@ -23,7 +23,7 @@ import { retryDelayMs } from '../wait/retry.ts';
 
 /** Options for {@link Redlock.runOnce}. */
 export interface RunOnceOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'maxHoldMs' | 'signal'> {
-  /** The interval at which your scheduler calls `runOnce`, in milliseconds. All processes must use the same value. */
+  /** The interval at which your scheduler calls `runOnce`, in milliseconds. Use the same value in all processes, except while a deployment changes it. */
   readonly periodMs: number;
   /**
    * How long to keep trying while Redis is down or in its grace period, in milliseconds. Set it for a job that runs
