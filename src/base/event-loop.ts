@@ -67,6 +67,13 @@ export function sleepSync(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
+/** Rejects with the signal's reason when it aborts. Race it with work that may ignore the signal. */
+export function whenAborted(signal: AbortSignal): Promise<never> {
+  return new Promise((_, reject) =>
+    signal.addEventListener('abort', () => reject(signal.reason), { once: true }),
+  );
+}
+
 /** The real `setInterval`, unaffected by fake timers. */
 export const realSetInterval = getUnfakedOriginal(timers.setInterval, 'setInterval');
 /** The longest interval that Node accepts. */

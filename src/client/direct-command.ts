@@ -4,7 +4,7 @@
  * too, and ioredis would resend ours forever. So they are first tried on a connection of their own.
  */
 
-import { whenAborted } from '../base/abort.ts';
+import { whenAborted } from '../base/event-loop.ts';
 
 /** Sends one command as is. */
 export type Send = (command: readonly string[]) => Promise<unknown>;

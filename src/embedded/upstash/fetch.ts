@@ -1,5 +1,5 @@
 /** Answers a `fetch` request in Upstash's REST protocol without a socket. Any token is accepted. */
-import { whenAborted } from '../../base/abort.ts';
+import { whenAborted } from '../../base/event-loop.ts';
 import type { Core } from '../core/core.ts';
 import { MAX_BODY_BYTES, requestTooLargeError } from './limit.ts';
 import { checkMethod, parseRequest, type RestCall } from './request.ts';
