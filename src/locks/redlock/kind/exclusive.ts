@@ -76,8 +76,8 @@ export class ExclusiveKind implements LockKind {
 
   createRound(value: NewValue, given: RoundTerms): RoundRunner {
     const terms = { hasSuccessor: () => this.#hasSuccessor(), ...given };
-    const { wakeFlag, queueEntry } = this.waiter;
-    wakeFlag.clear();
+    const { queueEntry } = this.waiter;
+    this.waiter.forgetWakeUps();
     if (queueEntry !== undefined) return queueEntry.createRound(this.claimOf(value), terms);
     const built = this.buildRequest(value);
     const { instancesToAsk = this.context.instanceSelector.selectFor(this.caller.keys[0]!.lock) } = built;
@@ -221,6 +221,7 @@ export class ExclusiveKind implements LockKind {
     const isTaken =
       !isSplit && (unavailableReason === 'behind' || verdicts.some(({ kind }) => kind === 'held'));
     if (isTaken && (await waiter.subscribeToReleases(verdicts))) return;
+    if (caller.isRefusedWithoutHolder) waiter.wakeOnDuplicateRelease();
     const heldMs = verdicts.flatMap((one) => (one.kind === 'held' && one.pttlMs >= 0 ? [one.pttlMs] : []));
     await caller.pause({
       waker: !isSplit || waiter.queueEntry !== undefined ? waiter.wakeFlag : undefined,

@@ -77,7 +77,7 @@ export class FairKind extends ExclusiveKind {
     const { caller, waiter } = this;
     if (caller.options.waitMs > 0) waiter.reuseSubscription();
     // A release that is published while the position is being read must still wake the caller.
-    waiter.wakeFlag.clear();
+    waiter.forgetWakeUps();
     const isFirst = await this.#renewPlace();
     caller.cancellation.throwIfCancelled();
     if (isFirst) return true;

@@ -19,7 +19,7 @@ import type { LocalQueue, TurnHolder } from './local-queue.ts';
 import type { Outage, WaitLimits } from './outage.ts';
 import type { ReleaseFeed } from './release-feed.ts';
 import { MAX_POLL_INTERVAL_MS, retryDelayMs } from './retry.ts';
-import { SplitVotes } from './split-votes.ts';
+import { hasRivalWithQuorum, SplitVotes } from './split-votes.ts';
 import type { UnreleasedLocks } from './unreleased-locks.ts';
 
 /** How many times a call that doesn't wait retries after a split vote, before it reports that it can't find out. */
@@ -118,6 +118,13 @@ export class Caller implements TurnHolder, WaitLimits {
   /** The answers to the last round, unless the caller has since found others ahead of it in a fair lock's queue. */
   get verdicts(): readonly Verdict[] {
     return this.unavailableReason === 'behind' ? [] : (this.#lastRound?.verdicts ?? []);
+  }
+
+  /** Whether instances have reported the lock as held, but no quorum has named the same holder. */
+  get isRefusedWithoutHolder(): boolean {
+    const rivals = this.unavailableReason === 'refused' ? (this.#lastRound?.rivalValues ?? []) : [];
+    const named = rivals.filter((value) => value !== '');
+    return rivals.length > 0 && !hasRivalWithQuorum(this.context.quorum, named);
   }
 
   /** Contenders can split the votes so that nobody wins. A call that doesn't wait would then report a free lock as taken. */

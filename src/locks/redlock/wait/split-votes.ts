@@ -6,7 +6,7 @@
  *
  * A *rival* is the lock value that a server names when it refuses. It belongs either to the holder or to another contender.
  */
-import { isQuorum } from '../core/quorum.ts';
+import { isQuorum, type Quorum } from '../core/quorum.ts';
 import { isContended, type Verdict } from '../error.ts';
 import { instanceTimeoutOf } from '../option.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
@@ -123,8 +123,7 @@ export class SplitVotes {
       );
     const isOutage = !isContended({ reason: 'refused', verdicts, quorum: quorum.votes });
     if (grants === 0 && (rivals.length > quorum.mayBeSilent || isOutage)) return false;
-    const hasQuorum = (rival: string) => isQuorum(quorum, rivals.filter((other) => other === rival).length);
-    return !rivals.some(hasQuorum) && !this.#hasLastingRival(runner);
+    return !hasRivalWithQuorum(quorum, rivals) && !this.#hasLastingRival(runner);
   }
 
   /** A contender gives its grants back within the instance timeout, so a value that stays for longer is a holder's. */
@@ -141,6 +140,10 @@ export class SplitVotes {
       ([, { firstAtMs, count }]) => nowMs - firstAtMs > attemptMs || count >= MAX_SIGHTINGS,
     );
   }
+}
+
+export function hasRivalWithQuorum(quorum: Quorum, rivals: readonly string[]): boolean {
+  return rivals.some((rival) => isQuorum(quorum, rivals.filter((other) => other === rival).length));
 }
 
 function countOf(verdicts: readonly Verdict[], kind: Verdict['kind']): number {

@@ -18,7 +18,7 @@ export interface WaiterParams {
 }
 
 export class Waiter {
-  /** Clear it before a round. A wake-up during the round sets it again, so that the next wait ends immediately. */
+  /** A wake-up during a round sets it, so that the next wait ends immediately. */
   readonly wakeFlag = new WakeFlag();
   readonly #services: SharedServices;
   readonly #params: WaiterParams;
@@ -30,6 +30,8 @@ export class Waiter {
    * release.
    */
   #lastReleasedValue = '';
+  /** How many duplicates have been filtered out since the last round began. */
+  #duplicateCount = 0;
 
   constructor(services: SharedServices, params: WaiterParams) {
     this.#services = services;
@@ -49,6 +51,21 @@ export class Waiter {
   /** Whether the next release can be expected to wake the caller. */
   get isSubscribedToReleases(): boolean {
     return (this.#broadcastSubscription ?? this.#inboxSubscription)?.isConfirmedByQuorum === true;
+  }
+
+  /** Call this before a round, whose answers will reflect the releases so far. */
+  forgetWakeUps(): void {
+    this.wakeFlag.clear();
+    this.#duplicateCount = 0;
+  }
+
+  /**
+   * Also wakes the caller when another instance publishes the last release. The caller's request may have overtaken that
+   * release, which can then leave the lock free or reserved for the caller, with no holder to publish another.
+   */
+  wakeOnDuplicateRelease(): void {
+    this.#lastReleasedValue = '';
+    if (this.#duplicateCount > 0) this.wakeFlag.set();
   }
 
   /**
@@ -104,7 +121,8 @@ export class Waiter {
 
   #openBroadcasts(): Subscription {
     const onMessage = (value: string) => {
-      if (value !== this.#lastReleasedValue) this.wakeFlag.set();
+      if (value === this.#lastReleasedValue) this.#duplicateCount++;
+      else this.wakeFlag.set();
       this.#lastReleasedValue = value;
     };
     this.#broadcastSubscription = this.#services.releaseFeed.subscribe(this.#params.channels, {

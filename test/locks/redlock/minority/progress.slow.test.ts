@@ -94,6 +94,23 @@ describe.each([
   });
 });
 
+describe("a reader uses its reservation if its request has overtaken the writer's release on one server", () => {
+  const scenario: Scenario = {
+    workload: 'wait',
+    call: 'read-write',
+    fault: 'refused',
+    servers: 3,
+    distance: 'zones',
+    seed: 192830327,
+  };
+
+  it('holds', () => checkProgress(CURRENT, scenario));
+
+  it('fails for version 0.12', async () => {
+    await expect(checkProgress(RELEASES['0.12.0'], scenario)).rejects.toThrow(/percentile/);
+  });
+});
+
 it.each([
   ['fair locks that draw their tickets at the same time', { call: 'fair', fault: 'none' }],
   ['a server that fails faster than the others answer', { call: 'mutex', fault: 'replying with errors' }],
