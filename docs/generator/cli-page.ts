@@ -2,6 +2,7 @@
 import type { Argument, Command, Option } from 'commander';
 import { createProgram } from '../../src/cli/program.ts';
 import { code, fence, generatedNotice, joinBlocks, slugify, table } from './markdown.ts';
+import { OptionTables } from './option-tables.ts';
 
 const INTRODUCTION = `This page lists every \`tidelock\` command with its arguments, options and examples. To see the same in a terminal, run
 \`npx tidelock <command> --help\`. Some commands also read [environment variables](environment.md).`;
@@ -9,15 +10,22 @@ const INTRODUCTION = `This page lists every \`tidelock\` command with its argume
 export function renderCliPage(): string {
   const commands = subcommandsOf(createProgram());
   const overview = commands.map((command) => [
-    `[${code(fullName(command))}](#${slugify(fullName(command))})`,
+    linkTo(command),
     prose(command.summary() || command.description()),
   ]);
+  const tables = new OptionTables();
+  // exec is rendered first, so that it describes the options for servers, and the other commands link to it.
+  const sections = new Map(
+    commands
+      .toSorted((a, b) => Number(b.name() === 'exec') - Number(a.name() === 'exec'))
+      .map((command) => [command, sectionOf(command, 2, tables)]),
+  );
   return joinBlocks([
     generatedNotice('the commands in src/cli'),
     '# Command-line reference',
     INTRODUCTION,
     table(['Command', 'Description'], overview),
-    ...commands.flatMap((command) => sectionOf(command, 2)),
+    ...commands.flatMap((command) => sections.get(command) ?? []),
   ]);
 }
 
@@ -32,7 +40,11 @@ function fullName(command: Command): string {
   return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`;
 }
 
-function sectionOf(command: Command, level: number): readonly string[] {
+function linkTo(command: Command): string {
+  return `[${code(fullName(command))}](#${slugify(fullName(command))})`;
+}
+
+function sectionOf(command: Command, level: number, tables: OptionTables): readonly string[] {
   const help = command.createHelp();
   const options = help.visibleOptions(command).filter(({ long }) => long !== '--help');
   const argumentRows = help.visibleArguments(command).map((each) => rowOf(each.name(), each));
@@ -41,12 +53,14 @@ function sectionOf(command: Command, level: number): readonly string[] {
     prose(command.description()),
     fence('text', help.commandUsage(command)),
     table(['Argument', 'Default', 'Description'], argumentRows),
-    table(
+    ...tables.render(
+      linkTo(command),
+      'options',
       ['Option', 'Default', 'Description'],
       options.map((each) => rowOf(each.flags, each)),
     ),
     ...notesOf(command),
-    ...subcommandsOf(command).flatMap((each) => sectionOf(each, level + 1)),
+    ...subcommandsOf(command).flatMap((each) => sectionOf(each, level + 1, tables)),
   ];
 }
 

@@ -8,8 +8,9 @@ import {
   type SomeType,
   type TypeParameterReflection,
 } from 'typedoc';
-import { code, fence, table } from '../markdown.ts';
-import { isError, mentionedBy, shownMembersOf, typeOf, typesIn } from './model.ts';
+import { code, fence } from '../markdown.ts';
+import type { OptionTables } from '../option-tables.ts';
+import { isError, isOtherName, mentionedBy, shownMembersOf, typeOf, typesIn } from './model.ts';
 
 /** Returns the address of a declaration's section, or undefined if it has none. */
 export type FindLink = (declaration: DeclarationReflection) => string | undefined;
@@ -36,25 +37,34 @@ export function headingOf(declaration: DeclarationReflection, owner?: Declaratio
 }
 
 /** TypeDoc calls a method `[dispose]` if its key is `Symbol.dispose`. */
-const symbolName = (name: string): string => name.replace(/^\[/, '[Symbol.');
+export const symbolName = (name: string): string => name.replace(/^\[/, '[Symbol.');
 
 /** Returns the blocks of a declaration's section, without its heading and its methods. */
-export function describe(declaration: DeclarationReflection, findLink: FindLink): readonly string[] {
+export function describe(
+  declaration: DeclarationReflection,
+  findLink: FindLink,
+  tables: OptionTables,
+): readonly string[] {
   const { comment, signatures = [] } = declaration;
   if (signatures.length > 0 && !declaration.kindOf(ReflectionKind.TypeAlias | ReflectionKind.Interface))
     return describeFunction(declaration, findLink);
   const definition = definitionOf(declaration);
+  const properties = isOtherName(declaration) ? [] : propertyTable(declaration, findLink, tables);
+  const findNewLink: FindLink = (target) => {
+    const link = findLink(target);
+    return properties.some((block) => block.includes(`](${link})`)) ? undefined : link;
+  };
   return [
     summaryOf(comment),
     definition && fence('ts', definition),
     ...tagsOf(comment),
-    propertyTable(declaration, findLink),
+    ...properties,
     ...propertyExamples(declaration),
-    definition && seeAlso(declaration, findLink),
+    definition && seeAlso(declaration, findNewLink),
   ];
 }
 
-function describeFunction(declaration: DeclarationReflection, findLink: FindLink): readonly string[] {
+export function describeFunction(declaration: DeclarationReflection, findLink: FindLink): readonly string[] {
   const signatures = declaration.signatures ?? [];
   const comments = signatures.map(({ comment }) => comment);
   const parameters = signatures
@@ -131,7 +141,11 @@ function propertyExamples(owner: DeclarationReflection): readonly string[] {
     );
 }
 
-function propertyTable(owner: DeclarationReflection, findLink: FindLink): string {
+function propertyTable(
+  owner: DeclarationReflection,
+  findLink: FindLink,
+  tables: OptionTables,
+): readonly string[] {
   const isOptions = owner.name.endsWith('Options');
   const rows = propertiesOf(owner).map((property) => {
     const { name, flags, signatures } = property;
@@ -146,7 +160,9 @@ function propertyTable(owner: DeclarationReflection, findLink: FindLink): string
       notes.join(' ').trim(),
     ];
   });
-  return table(
+  return tables.render(
+    `[${code(owner.name)}](${findLink(owner)})`,
+    isOptions ? 'options' : 'properties',
     [isOptions ? 'Option' : isError(owner) ? 'Field' : 'Property', 'Type', 'Default', 'Description'],
     rows,
   );

@@ -47,6 +47,12 @@ export function isError(declaration: DeclarationReflection): boolean {
   return declaration.extendedTypes?.some((type) => /Error$/.test(type.toString())) ?? false;
 }
 
+/** Whether a type is only a deprecated name of another type, whose section lists the members. */
+export function isOtherName({ type, comment }: DeclarationReflection): boolean {
+  const isDeprecated = comment?.getTag('@deprecated') !== undefined;
+  return isDeprecated && type?.type === 'reference' && isDeclaration(type.reflection);
+}
+
 const isDeclaration = (value: unknown): value is DeclarationReflection =>
   value instanceof DeclarationReflection;
 
@@ -107,6 +113,7 @@ export function shownMembersOf(owner: DeclarationReflection): readonly Declarati
   return membersOf(owner).filter((member) => {
     if (INTERNAL_MEMBERS.test(`${owner.name}.${member.name}`)) return false;
     if (member.kindOf(ReflectionKind.Constructor)) return isPublicConstructor(member, owner);
-    return !(isError(owner) && member.name === 'name');
+    // An error's name is its class name, unless a comment says otherwise.
+    return !(isError(owner) && member.name === 'name' && member.comment === undefined);
   });
 }

@@ -7,7 +7,7 @@ export interface ApiPage {
   readonly introduction: string;
   /** The entry points, as names of files in src/. */
   readonly modules: readonly string[];
-  /** The declarations that get a top-level section, in order. All others follow, grouped by kind. */
+  /** The declarations that get a top-level section, in order. All others follow, grouped by kind. Shared members are described where they first appear. */
   readonly main: readonly string[];
   /** Whether the introduction already describes the exported variables, so that only classes and types are listed. */
   readonly omitsVariables?: boolean;
@@ -58,7 +58,7 @@ export const API_PAGES: readonly ApiPage[] = [
       'The `tidelock/redlock` entry point exports distributed locks, fences and lock telemetry. For an introduction, read the\n' +
       '[guide to locks](../locks/locks.md).',
     modules: ['redlock'],
-    main: ['Redlock', 'RedlockOptions', 'LockOptions', 'Lock', 'LockUnavailable', 'LockLost'],
+    main: ['Redlock', 'LockOptions', 'RedlockOptions', 'Lock', 'LockUnavailable', 'LockLost'],
   },
   {
     file: 'node-redlock.md',
@@ -85,7 +85,17 @@ export const API_PAGES: readonly ApiPage[] = [
       'The `tidelock/lab` entry point tests lock libraries in a deterministic simulation with faults. For an introduction, read the\n' +
       '[guide to the lab](../test-tools/lab.md).',
     modules: ['lab'],
-    main: ['lockSafetySuite', 'SuiteOptions', 'ClientAdapter', 'PortAdapter', 'LockLibrary', 'search', 'run'],
+    main: [
+      'lockSafetySuite',
+      'SuiteOptions',
+      'ClientAdapter',
+      'BasicLock',
+      'PortAdapter',
+      'LockLibrary',
+      'search',
+      'run',
+      'Plan',
+    ],
   },
   {
     file: 'lint.md',

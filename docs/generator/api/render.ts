@@ -4,12 +4,21 @@
  * doesn't list the options of types such as `Omit<LockOptions, 'waitMs'>`.
  */
 import { type DeclarationReflection, type ProjectReflection, ReflectionKind } from 'typedoc';
-import { anchorsOf, generatedNotice, joinBlocks } from '../markdown.ts';
-import { describe, headingOf, methodsOf } from './declaration.ts';
+import { anchorsOf, code, generatedNotice, joinBlocks } from '../markdown.ts';
+import { OptionTables } from '../option-tables.ts';
+import {
+  describe,
+  describeFunction,
+  type FindLink,
+  headingOf,
+  methodsOf,
+  symbolName,
+} from './declaration.ts';
 import {
   exportsOf,
   findUnexported,
   isError,
+  isOtherName,
   isUnexported,
   mentionedBy,
   readProject,
@@ -23,7 +32,12 @@ interface Section {
   readonly heading: string;
   /** Undefined for the heading of a group. */
   readonly declaration?: DeclarationReflection;
+  /** Methods of earlier sections that this declaration also has, and links to. */
+  readonly sharedMethods?: readonly DeclarationReflection[];
 }
+
+/** Fewer shared methods than this are described again, because a link would save little. */
+const MIN_LINKED_METHODS = 3;
 
 /** The groups that follow the main declarations. A declaration is in the first group that fits. */
 const GROUPS: Readonly<Record<string, (declaration: DeclarationReflection) => boolean>> = {
@@ -38,8 +52,10 @@ const GROUPS: Readonly<Record<string, (declaration: DeclarationReflection) => bo
 /** Returns the text of each page, by its file name. */
 export async function renderApiPages(): Promise<ReadonlyMap<string, string>> {
   const project = await readProject();
+  const described = new Set<DeclarationReflection>();
   const outlines = API_PAGES.map((page) => {
-    const sections = outline(project, page);
+    const sections = outline(project, page, described);
+    for (const { declaration } of sections) if (declaration !== undefined) described.add(declaration);
     const anchors = anchorsOf([page.title, ...sections.map(({ heading }) => heading)]).slice(1);
     return { page, sections, anchors };
   });
@@ -51,9 +67,11 @@ export async function renderApiPages(): Promise<ReadonlyMap<string, string>> {
       }
       return undefined;
     };
-    const blocks = own.sections.flatMap(({ level, heading, declaration }) => [
+    const tables = new OptionTables();
+    const blocks = own.sections.flatMap(({ level, heading, declaration, sharedMethods = [] }) => [
       `${'#'.repeat(level)} ${heading}`,
-      ...(declaration === undefined ? [] : describe(declaration, findLink)),
+      ...(declaration === undefined ? [] : describe(declaration, findLink, tables)),
+      linksToMethods(sharedMethods, findLink),
     ]);
     const { file, title, introduction } = own.page;
     const notice = generatedNotice('the doc comments in src/');
@@ -62,7 +80,12 @@ export async function renderApiPages(): Promise<ReadonlyMap<string, string>> {
   return new Map(pages);
 }
 
-function outline(project: ProjectReflection, page: ApiPage): readonly Section[] {
+/** Lists a page's sections. An unexported type that an earlier page has `described` gets no second section. */
+function outline(
+  project: ProjectReflection,
+  page: ApiPage,
+  described: ReadonlySet<DeclarationReflection>,
+): readonly Section[] {
   const exported = page.modules
     .flatMap((module) => exportsOf(project, module))
     .filter((each) => !(page.omitsVariables && each.kindOf(ReflectionKind.Variable)));
@@ -72,16 +95,29 @@ function outline(project: ProjectReflection, page: ApiPage): readonly Section[] 
     return found;
   });
   const others = withSupportingTypes([...main, ...exported])
-    .filter((each) => !main.includes(each))
+    .filter((each) => !main.includes(each) && !isTypeOfConstant(each, exported))
+    .filter((each) => !(isUnexported(each) && described.has(each)))
     .toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
+  const printedMethods = new Map<string, DeclarationReflection>();
+  const mainSections = main.flatMap((each) => sectionsOf(each, 2, printedMethods));
   const groupOf = (each: DeclarationReflection) => Object.keys(GROUPS).find((name) => GROUPS[name]?.(each));
   const groups = Object.keys(GROUPS).flatMap((heading) => {
     const sections = others
       .filter((each) => groupOf(each) === heading)
-      .flatMap((each) => sectionsOf(each, 3));
+      .flatMap((each) => sectionsOf(each, 3, printedMethods));
     return sections.length === 0 ? [] : [{ level: 2, heading }, ...sections];
   });
-  return [...main.flatMap((each) => sectionsOf(each, 2)), ...groups];
+  return [...mainSections, ...groups];
+}
+
+/** A class's former name is exported both as a constant and as a type. The constant's section covers both. */
+function isTypeOfConstant(type: DeclarationReflection, exported: readonly DeclarationReflection[]): boolean {
+  const isConstant = (each: DeclarationReflection): boolean => each.kindOf(ReflectionKind.Variable);
+  return (
+    !isConstant(type) &&
+    isOtherName(type) &&
+    exported.some((each) => isConstant(each) && each.name === type.name)
+  );
 }
 
 /** Adds the types that a reader meets in these declarations, although the entry point doesn't export them. */
@@ -98,11 +134,30 @@ function withSupportingTypes(declarations: readonly DeclarationReflection[]): De
   return [...all];
 }
 
-function sectionsOf(declaration: DeclarationReflection, level: number): readonly Section[] {
-  const methods = methodsOf(declaration).map((method) => ({
+/** Lists the sections of a declaration and its methods, and adds those methods to `printedMethods`, by their text. */
+function sectionsOf(
+  declaration: DeclarationReflection,
+  level: number,
+  printedMethods: Map<string, DeclarationReflection>,
+): readonly Section[] {
+  const textOf = (method: DeclarationReflection) => describeFunction(method, () => undefined).join('\n');
+  const all = methodsOf(declaration);
+  const repeated = all.flatMap((method) => printedMethods.get(textOf(method)) ?? []);
+  const sharedMethods = repeated.length < MIN_LINKED_METHODS ? [] : repeated;
+  const own = all.filter((method) => sharedMethods.length === 0 || !printedMethods.has(textOf(method)));
+  // Without a description, only the signatures would match, although the methods may do different things.
+  for (const method of own.filter(({ signatures }) => signatures?.some(({ comment }) => comment)))
+    printedMethods.set(textOf(method), method);
+  const methods = own.map((method) => ({
     level: level + 1,
     heading: headingOf(method, declaration),
     declaration: method,
   }));
-  return [{ level, heading: headingOf(declaration), declaration }, ...methods];
+  return [{ level, heading: headingOf(declaration), declaration, sharedMethods }, ...methods];
+}
+
+function linksToMethods(methods: readonly DeclarationReflection[], findLink: FindLink): string {
+  const owners = [...new Set(methods.map(({ parent }) => code(parent?.name ?? '')))];
+  const links = methods.map((method) => `[${code(`${symbolName(method.name)}()`)}](${findLink(method)})`);
+  return links.length === 0 ? '' : `It has these methods of ${owners.join(' and ')}: ${links.join(', ')}.`;
 }
