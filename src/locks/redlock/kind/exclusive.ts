@@ -221,7 +221,7 @@ export class ExclusiveKind implements LockKind {
     const isTaken =
       !isSplit && (unavailableReason === 'behind' || verdicts.some(({ kind }) => kind === 'held'));
     if (isTaken && (await waiter.subscribeToReleases(verdicts))) return;
-    if (caller.isRefusedWithoutHolder) waiter.wakeOnDuplicateRelease();
+    if (caller.isRefusedWithoutHolder(waiter.lastReleasedValue)) waiter.wakeOnDuplicateRelease();
     const heldMs = verdicts.flatMap((one) => (one.kind === 'held' && one.pttlMs >= 0 ? [one.pttlMs] : []));
     await caller.pause({
       waker: !isSplit || waiter.queueEntry !== undefined ? waiter.wakeFlag : undefined,

@@ -120,10 +120,13 @@ export class Caller implements TurnHolder, WaitLimits {
     return this.unavailableReason === 'behind' ? [] : (this.#lastRound?.verdicts ?? []);
   }
 
-  /** Whether instances have reported the lock as held, but no quorum has named the same holder. */
-  get isRefusedWithoutHolder(): boolean {
+  /**
+   * Whether instances have reported the lock as held, but no quorum has named a holder that has yet to release it. Instances
+   * don't name readers, so this is also true while readers hold the lock.
+   */
+  isRefusedWithoutHolder(releasedValue: string): boolean {
     const rivals = this.unavailableReason === 'refused' ? (this.#lastRound?.rivalValues ?? []) : [];
-    const named = rivals.filter((value) => value !== '');
+    const named = rivals.filter((value) => value !== '' && value !== releasedValue);
     return rivals.length > 0 && !hasRivalWithQuorum(this.context.quorum, named);
   }
 

@@ -53,6 +53,10 @@ export class Waiter {
     return (this.#broadcastSubscription ?? this.#inboxSubscription)?.isConfirmedByQuorum === true;
   }
 
+  get lastReleasedValue(): string {
+    return this.#lastReleasedValue;
+  }
+
   /** Call this before a round, whose answers will reflect the releases so far. */
   forgetWakeUps(): void {
     this.wakeFlag.clear();
@@ -64,6 +68,7 @@ export class Waiter {
    * release, which can then leave the lock free or reserved for the caller, with no holder to publish another.
    */
   wakeOnDuplicateRelease(): void {
+    // The next duplicate then counts as a new release.
     this.#lastReleasedValue = '';
     if (this.#duplicateCount > 0) this.wakeFlag.set();
   }
