@@ -26,6 +26,13 @@ const CLOCK = ['test/test-tools/testing/clock'];
 /** Each worker loads the whole package, so more than these few save little time. */
 const MAX_WORKERS = 8;
 const BYTES_PER_WORKER = 2 * 2 ** 30;
+/** Every core has a worker, whose heap soon reaches these sizes (in MiB), and whose next file needs the same code again. */
+const GARBAGE_COLLECTOR_FLAGS = [
+  '--single-threaded-gc',
+  '--min-semi-space-size=64',
+  '--initial-old-space-size=1000',
+  '--no-flush-bytecode',
+];
 
 /** Returns one worker for each core, as far as the memory allows. */
 function countWorkers(): number {
@@ -84,7 +91,7 @@ export default defineConfig(({ mode }) => {
       maxConcurrency: 8,
       isolate: false,
       // Hundreds of tests simulate a long outage.
-      execArgv: [...RUN_FROM_SOURCE_FLAGS, '--disable-warning=TIDELOCK_OUTAGE'],
+      execArgv: [...RUN_FROM_SOURCE_FLAGS, ...GARBAGE_COLLECTOR_FLAGS, '--disable-warning=TIDELOCK_OUTAGE'],
       // Node itself loads tests and sources, which then run as fast as they do for users. So there is no `vi.mock`.
       experimental: { viteModuleRunner: false, nodeLoader: false },
     },

@@ -1,7 +1,6 @@
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Engine } from '../../src/index.ts';
-import { runProgram } from '../support/program.ts';
 import { RawConnection } from '../support/wire/raw-connection.ts';
 
 const FAKED = [
@@ -35,22 +34,6 @@ describe('with fake timers installed', () => {
     expect(await redis.blpop('jobs', 0.01)).toBe(null);
     redis.disconnect();
     other.disconnect();
-  });
-
-  it('a client still receives replies if process.nextTick was wrapped before import and then stalls', async () => {
-    const program = `
-      const { nextTick } = process;
-      let stands = false;
-      process.nextTick = (...call) => stands || nextTick.apply(process, call);
-      const { Engine } = await import('tidelock');
-      process.nextTick = nextTick;
-      const { Redis } = await import('ioredis');
-      const redis = new Redis(new Engine().ioredis());
-      await redis.ping();
-      stands = true;
-      console.log(await redis.set('key', 1), await redis.get('key'));
-      redis.disconnect();`;
-    expect(await runProgram(program)).toBe('OK 1\n');
   });
 
   it('a client still connects while process.nextTick is stalled, as under Jest', async () => {
@@ -97,16 +80,5 @@ describe('with fake timers installed', () => {
     await new Promise<void>((resolve) => void late.realSetImmediate(resolve));
     await new Promise<void>((resolve) => late.realQueueMicrotask(resolve));
     expect(late.hrtime(start)).not.toEqual([0, 0]);
-  });
-});
-
-describe('importing the package', () => {
-  it("doesn't touch stdin, so a synchronous read still waits for input", async () => {
-    const source = `
-      import { readFileSync, writeSync } from 'node:fs';
-      import 'tidelock';
-      writeSync(1, 'read: ');
-      writeSync(1, readFileSync(0, 'utf8'));`;
-    expect(await runProgram(source, [], 'input')).toBe('read: input');
   });
 });

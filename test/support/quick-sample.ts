@@ -16,3 +16,8 @@ export function quickOrSlow<T>(quick: T, slow: T): T {
 export function quickSample<const T>(cases: readonly T[], count: number): readonly T[] {
   return quickOrSlow(sampleCases(cases, count), cases);
 }
+
+/** Returns a fifth of a search's runs in `npm test`, and all of them otherwise. */
+export function quickRuns(runs: number): number {
+  return quickOrSlow(Math.ceil(runs / 5), runs);
+}

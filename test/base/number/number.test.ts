@@ -9,6 +9,7 @@ import {
   parseDouble,
   parseInt64,
 } from '../../../src/base/number/number.ts';
+import { quickRuns } from '../../support/quick-sample.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
 
 describe('parseInt64', () => {
@@ -162,7 +163,7 @@ describe.skipIf(lua.status !== 0)("doubles are formatted like lua5.1's string.fo
   ];
 
   it.each(rows)('gives the same output as lua5.1 for random doubles in the format %s', (spec, print) => {
-    const values = fc.sample(anyDouble, { seed: 7, numRuns: 2000 });
+    const values = fc.sample(anyDouble, { seed: 7, numRuns: quickRuns(2000) });
     const program = `for l in io.lines() do print(string.format('${spec}', tonumber(l))) end`;
     const input = values.map((value) => (Object.is(value, -0) ? '-0' : String(value))).join('\n');
     const theirs = spawnSync('lua5.1', ['-e', program], { input, maxBuffer: 2 ** 26 }).stdout.toString();

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ExpiryHeap } from '../../../src/base/structs/expiry-heap.ts';
+import { quickRuns } from '../../support/quick-sample.ts';
 
 const earliest = (model: Map<number, number>): number => Math.min(...model.values());
 
@@ -38,7 +39,7 @@ describe('ExpiryHeap', () => {
         expectSame(heap, model);
         expectSame(heap.clone(), model);
       }),
-      { numRuns: 150 },
+      { numRuns: quickRuns(150) },
     );
   });
 

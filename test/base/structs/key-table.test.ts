@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
 import { KeyTable } from '../../../src/base/structs/key-table.ts';
 import { ManualWorld } from '../../../src/base/world.ts';
+import { quickRuns } from '../../support/quick-sample.ts';
 
 const names = (count: number): ByteString[] => Array.from({ length: count }, (_, i) => bytes(`key:${i}`));
 
@@ -47,7 +48,7 @@ describe('KeyTable', () => {
         expectSame(table, model, universe);
         expectSame(table.clone(), model, universe);
       }),
-      { numRuns: 60 },
+      { numRuns: quickRuns(60) },
     );
   });
 
@@ -89,7 +90,7 @@ describe('KeyTable', () => {
         }
         expectSame(table, model, universe);
       }),
-      { numRuns: 100 },
+      { numRuns: quickRuns(100) },
     );
   });
 
@@ -128,7 +129,7 @@ describe('KeyTable', () => {
         }
         expect(universe.map((key) => table.find(key))).toEqual(universe.map((key) => there.get(key) ?? -1));
       }),
-      { numRuns: 60 },
+      { numRuns: quickRuns(60) },
     );
   });
 

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { type ByteString, bytes, EMPTY } from '../../../src/base/bytes.ts';
 import { PackedEntries, type StreamEntry } from '../../../src/base/structs/packed-entries.ts';
 import { compareStreamIds, type StreamId } from '../../../src/base/structs/stream-id.ts';
+import { quickRuns } from '../../support/quick-sample.ts';
 
 const NAMES = [bytes('name'), EMPTY, bytes('ÿ'), EMPTY];
 const word = fc
@@ -57,7 +58,7 @@ it('packed stream entries can be read back, found by ID, iterated in both direct
       expect([copy.remove(from), copy.remove(from)]).toEqual([one.fields !== undefined, false]);
       expect([copy.fieldsAt(from), packed.fieldsAt(from)]).toEqual([undefined, one.fields]);
     }),
-    { numRuns: 300 },
+    { numRuns: quickRuns(300) },
   );
 });
 

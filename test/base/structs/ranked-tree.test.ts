@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes, compareBytes } from '../../../src/base/bytes.ts';
 import { RankedTree } from '../../../src/base/structs/ranked-tree.ts';
 import { ManualWorld } from '../../../src/base/world.ts';
+import { quickRuns } from '../../support/quick-sample.ts';
 
 type Entry = readonly [score: number, member: ByteString];
 
@@ -101,7 +102,7 @@ describe('RankedTree', () => {
         }
         pair.check();
       }),
-      { numRuns: 40 },
+      { numRuns: quickRuns(40) },
     );
   });
 

@@ -11,6 +11,7 @@ import type { IncrementalWalk } from '../../../src/base/structs/hash-table/walk.
 import { KeySet } from '../../../src/base/structs/key-set.ts';
 import { Ring } from '../../../src/base/structs/ring.ts';
 import { ZSetTree } from '../../../src/embedded/keyspace/value/zset-tree.ts';
+import { quickRuns } from '../../support/quick-sample.ts';
 
 /** A random change: its kind, position and size. */
 const change = fc.record({ kind: fc.nat(11), at: fc.nat(60), count: fc.nat(5) });
@@ -51,7 +52,7 @@ describe('iterating over a collection in several steps, while it is modified bet
         });
         assert.deepEqual(seen.toSorted(), before);
       }),
-      { numRuns: 2000 },
+      { numRuns: quickRuns(2000) },
     );
   });
 
@@ -72,7 +73,7 @@ describe('iterating over a collection in several steps, while it is modified bet
         );
         expect(seen.toSorted()).toEqual(before);
       }),
-      { numRuns: 1000 },
+      { numRuns: quickRuns(1000) },
     );
   });
 
@@ -101,7 +102,7 @@ describe('iterating over a collection in several steps, while it is modified bet
         );
         assert.deepEqual(seen, before);
       }),
-      { numRuns: 5000 },
+      { numRuns: quickRuns(5000) },
     );
   });
 
@@ -125,7 +126,7 @@ describe('iterating over a collection in several steps, while it is modified bet
         });
         assert.deepEqual(seen.toSorted(), before);
       }),
-      { numRuns: 2000 },
+      { numRuns: quickRuns(2000) },
     );
   });
 });

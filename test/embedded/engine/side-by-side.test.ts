@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
+import { quickRuns } from '../../support/quick-sample.ts';
 
 const CALLS: readonly ((engine: Engine) => unknown)[] = [
   (engine) =>
@@ -61,7 +62,7 @@ describe('several engines with interleaved calls', () => {
           });
         }
       }),
-      { numRuns: 60 },
+      { numRuns: quickRuns(60) },
     );
   });
 });

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { CommandError, ReplicaSet } from '../../../src/index.ts';
+import { quickRuns } from '../../support/quick-sample.ts';
 import { runRandomWrites } from '../../support/replication/writes.ts';
 import { SEED } from '../../support/seed.ts';
 
@@ -87,7 +88,7 @@ it('after any sequence of faults, all servers converge and each election has one
         await group.close();
       }
     }),
-    { numRuns: 40, seed: Number(SEED) },
+    { numRuns: quickRuns(40), seed: Number(SEED) },
   );
 });
 
@@ -113,6 +114,6 @@ it('writes confirmed by WAIT survive the failure of the master', async () => {
         await group.close();
       }
     }),
-    { numRuns: 20, seed: Number(SEED) },
+    { numRuns: quickRuns(20), seed: Number(SEED) },
   );
 });

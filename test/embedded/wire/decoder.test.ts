@@ -5,6 +5,7 @@ import { type ByteString, bytes } from '../../../src/base/bytes.ts';
 import { RequestDecoder } from '../../../src/embedded/wire/decoder.ts';
 import { ProtocolError } from '../../../src/embedded/wire/protocol-error.ts';
 import { encodeRequest } from '../../../src/embedded/wire/request.ts';
+import { quickRuns } from '../../support/quick-sample.ts';
 import { decodeInPieces, NAMES } from './decode-in-chunks.ts';
 import { decodeModel } from './request-model.ts';
 
@@ -193,7 +194,7 @@ describe('decoding a stream', () => {
           decodeModel(text),
         );
       }),
-      { numRuns: 3000 },
+      { numRuns: quickRuns(3000) },
     );
   });
 });

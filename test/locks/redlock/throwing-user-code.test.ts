@@ -5,6 +5,7 @@ import { DEFAULT_LIMITS } from '../../../src/locks/redlock/instance/limit.ts';
 import { QuorumLocks } from '../../../src/locks/redlock/quorum-locks.ts';
 import DropIn from '../../../src/node-redlock.ts';
 import type { LockOptions, LockTelemetry } from '../../../src/redlock.ts';
+import { quickSample } from '../../support/quick-sample.ts';
 import { flushPending, serviceFixture } from '../../support/redlock/quorum.ts';
 
 const KINDS: readonly LockOptions[] = [{}, { fair: true }, { shared: true }, { permits: 1 }];
@@ -39,48 +40,51 @@ function hookTelemetry(call: (hook: string) => undefined): LockTelemetry {
   };
 }
 
-it.each(HOOKS)('every name can be locked again after %s has thrown for a while', async (failing) => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  const { trueClock: clock, node, pod } = serviceFixture();
-  const fail = vi.fn((): undefined => {
-    throw new Error('not connected');
-  });
-  const call = (hook: string) => (hook === failing ? fail() : undefined);
-  const isTelemetry = /^(record|span)/.test(failing);
-  const locks = new QuorumLocks(
-    [hookInstance(node.instance, call)],
-    {
-      world: clock,
-      ttlMs: 60_000,
-      retry: () => call('retry') ?? 50,
-      ...(isTelemetry && { telemetry: hookTelemetry(call) }),
-    },
-    // A single leaked slot blocks this throttle.
-    { limits: { ...DEFAULT_LIMITS, rounds: 1 } },
-  );
-  const useAll = (waitMs: number) =>
-    KINDS.map((kind, i) => locks.using(`job-${i}`, { ...kind, waitMs }, (lock) => lock.extend()));
-  const settle = (calls: readonly Promise<unknown>[]) => clock.advanceUntil(Promise.allSettled(calls));
+it.each(quickSample(HOOKS, 4))(
+  'every name can be locked again after %s has thrown for a while',
+  async (failing) => {
+    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    const { trueClock: clock, node, pod } = serviceFixture();
+    const fail = vi.fn((): undefined => {
+      throw new Error('not connected');
+    });
+    const call = (hook: string) => (hook === failing ? fail() : undefined);
+    const isTelemetry = /^(record|span)/.test(failing);
+    const locks = new QuorumLocks(
+      [hookInstance(node.instance, call)],
+      {
+        world: clock,
+        ttlMs: 60_000,
+        retry: () => call('retry') ?? 50,
+        ...(isTelemetry && { telemetry: hookTelemetry(call) }),
+      },
+      // A single leaked slot blocks this throttle.
+      { limits: { ...DEFAULT_LIMITS, rounds: 1 } },
+    );
+    const useAll = (waitMs: number) =>
+      KINDS.map((kind, i) => locks.using(`job-${i}`, { ...kind, waitMs }, (lock) => lock.extend()));
+    const settle = (calls: readonly Promise<unknown>[]) => clock.advanceUntil(Promise.allSettled(calls));
 
-  // Free locks, one that expires, locks that another process holds, and an outage.
-  await settle([...useAll(100), locks.acquire('expiring', { ttlMs: 100 })]);
-  const rivals = KINDS.map((kind, i) =>
-    pod().using(`job-${i}`, { ...kind, shared: false }, () => clock.sleep(300)),
-  );
-  await flushPending();
-  await settle([...rivals, ...useAll(100), ...useAll(500)]);
-  node.linkBehaviour = () => ({ fault: 'refused' });
-  await settle(useAll(100));
-  node.linkBehaviour = () => ({});
-  await clock.advanceAsync(15_000);
+    // Free locks, one that expires, locks that another process holds, and an outage.
+    await settle([...useAll(100), locks.acquire('expiring', { ttlMs: 100 })]);
+    const rivals = KINDS.map((kind, i) =>
+      pod().using(`job-${i}`, { ...kind, shared: false }, () => clock.sleep(300)),
+    );
+    await flushPending();
+    await settle([...rivals, ...useAll(100), ...useAll(500)]);
+    node.linkBehaviour = () => ({ fault: 'refused' });
+    await settle(useAll(100));
+    node.linkBehaviour = () => ({});
+    await clock.advanceAsync(15_000);
 
-  expect(fail).toHaveBeenCalled();
-  expect(warn).toHaveBeenCalledTimes(isTelemetry && failing !== 'record release' ? 1 : 0);
-  fail.mockImplementation(() => undefined);
-  await clock.advanceUntil(Promise.all(useAll(1_000)));
-  expect([locks.counters.held, locks.work.callbackCount]).toEqual([0, 0]);
-});
+    expect(fail).toHaveBeenCalled();
+    expect(warn).toHaveBeenCalledTimes(isTelemetry && failing !== 'record release' ? 1 : 0);
+    fail.mockImplementation(() => undefined);
+    await clock.advanceUntil(Promise.all(useAll(1_000)));
+    expect([locks.counters.held, locks.work.callbackCount]).toEqual([0, 0]);
+  },
+);
 
 it('the drop-in releases a lock if an error listener throws while it is being granted', async () => {
   const { nodes, node, trueClock } = serviceFixture(3);

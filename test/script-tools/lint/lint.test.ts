@@ -7,7 +7,7 @@ import { ManualWorld } from '../../../src/base/world.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { type LintOptions, lintScript } from '../../../src/lint.ts';
 import { filesBelow, ROOT } from '../../support/project-files.ts';
-import { quickOrSlow } from '../../support/quick-sample.ts';
+import { quickOrSlow, quickRuns } from '../../support/quick-sample.ts';
 import { SEED } from '../../support/seed.ts';
 import { hostileSources } from '../../vm/fuzz/compile/hostile-source.ts';
 
@@ -111,7 +111,7 @@ it(`reports a syntax error for mutated source exactly if it doesn't compile (see
   ];
   const next = hostileSources(programs, (count) => Math.floor(world.random() * count));
   const engine = new Engine();
-  for (let i = 0; i < 500; i++) {
+  for (let i = 0; i < quickRuns(500); i++) {
     const { text } = next();
     const isWrong = lintScript(Buffer.from(text, 'latin1')).some(
       ({ rule }) => rule === 'syntax' || rule === 'first-line',
@@ -140,8 +140,14 @@ it.each([
     'do local a = KEYS[1] if a then local b = a end end '.repeat(quickOrSlow(500, 10_000)),
   ],
   ['many functions', 'do local function f(a) return a end f(1) end '.repeat(quickOrSlow(500, 10_000))],
-  ['many assignments and loops', `local a ${'a = 1 for i = 1, 2 do a = i end '.repeat(3_000)} return a`],
-  ['a returned table with 10,000 elements', `return { ${"redis.call('GET', KEYS[1]), ".repeat(10_000)} 1 }`],
+  [
+    'many assignments and loops',
+    `local a ${'a = 1 for i = 1, 2 do a = i end '.repeat(quickOrSlow(300, 3_000))} return a`,
+  ],
+  [
+    'a large returned table',
+    `return { ${"redis.call('GET', KEYS[1]), ".repeat(quickOrSlow(500, 10_000))} 1 }`,
+  ],
   ['a Redis call with 200 keys', `return redis.call('DEL', ${'KEYS[1], '.repeat(200)} KEYS[2])`],
   ['a NUL byte', "return 'a\0b'"],
   ['an incomplete shebang', '#!lua'],

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { LuaError, LuaVm } from '../../../src/vm/index.ts';
+import { quickRuns } from '../../support/quick-sample.ts';
 import { readPrograms } from '../program.ts';
 
 const vm = new LuaVm();
@@ -19,12 +20,12 @@ function compileOnly(source: string): void {
 const byte = fc.integer({ min: 0, max: 255 }).map((code) => String.fromCharCode(code));
 
 it('random bytes either compile or raise a Lua error', () => {
-  fc.assert(fc.property(fc.string({ unit: byte }), compileOnly), { numRuns: 500 });
+  fc.assert(fc.property(fc.string({ unit: byte }), compileOnly), { numRuns: quickRuns(500) });
 });
 
 it('random tokens either compile or raise a Lua error', () => {
   const program = fc.array(fc.constantFrom(...tokens), { maxLength: 40 }).map((words) => words.join(' '));
-  fc.assert(fc.property(program, compileOnly), { numRuns: 500 });
+  fc.assert(fc.property(program, compileOnly), { numRuns: quickRuns(500) });
 });
 
 it('programs with one byte changed either compile or raise a Lua error', () => {
@@ -34,7 +35,7 @@ it('programs with one byte changed either compile or raise a Lua error', () => {
       const index = at % source.length;
       compileOnly(source.slice(0, index) + other + source.slice(index + 1));
     }),
-    { numRuns: 300 },
+    { numRuns: quickRuns(300) },
   );
 });
 

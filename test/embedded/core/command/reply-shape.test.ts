@@ -6,6 +6,7 @@ import { type Command, FLAGS } from '../../../../src/embedded/core/command/comma
 import { parseReplyNotation, type ReplyShape } from '../../../../src/embedded/core/command/reply-shape.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
+import { quickSample } from '../../../support/quick-sample.ts';
 import { SEED } from '../../../support/seed.ts';
 import { parseFrame, type RespNode } from '../../../support/wire/resp-frame.ts';
 import { requestsOf, type Vocabulary } from '../../fuzz/row-grammar.ts';
@@ -105,25 +106,24 @@ function keysFor({ group }: Command): readonly string[] {
   return key === undefined ? Object.values(KEYS) : [key];
 }
 
-it.each(COMMANDS.filter(({ reply }) => reply !== undefined && reply !== 'other?'))(
-  `$fullName replies with its declared type (seed ${SEED})`,
-  (command) => {
-    const cases = parseReplyNotation(command.reply as string);
-    const wrong: string[] = [];
-    let answered = 0;
-    const reader = connect();
-    for (const argv of sampleRequests(command, keysFor(command))) {
-      const reply = (command.mask & FLAGS.readonly ? reader : connect()).call(argv);
-      if (reply.startsWith('-')) continue;
-      answered++;
-      const node = parseFrame(reply);
-      if (!cases.some(({ shape }) => matchesType(shape, node)))
-        wrong.push(`${argv.join(' ')}: ${JSON.stringify(reply)}`);
-    }
-    expect(wrong).toEqual([]);
-    expect(answered).toBeGreaterThan(0);
-  },
-);
+const DECLARED = COMMANDS.filter(({ reply }) => reply !== undefined && reply !== 'other?');
+
+it.each(quickSample(DECLARED, 30))(`$fullName replies with its declared type (seed ${SEED})`, (command) => {
+  const cases = parseReplyNotation(command.reply as string);
+  const wrong: string[] = [];
+  let answered = 0;
+  const reader = connect();
+  for (const argv of sampleRequests(command, keysFor(command))) {
+    const reply = (command.mask & FLAGS.readonly ? reader : connect()).call(argv);
+    if (reply.startsWith('-')) continue;
+    answered++;
+    const node = parseFrame(reply);
+    if (!cases.some(({ shape }) => matchesType(shape, node)))
+      wrong.push(`${argv.join(' ')}: ${JSON.stringify(reply)}`);
+  }
+  expect(wrong).toEqual([]);
+  expect(answered).toBeGreaterThan(0);
+});
 
 it(`declares every command that can reply nil to a script as nullable (seed ${SEED})`, () => {
   const isNullable = ({ reply = 'other' }: Command): boolean =>

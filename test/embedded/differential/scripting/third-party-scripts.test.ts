@@ -6,6 +6,7 @@ import { pack } from 'msgpackr';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
+import { quickSample } from '../../../support/quick-sample.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
 import { REFERENCE_COMPAT } from '../../../support/redis/reference-server.ts';
 import {
@@ -86,7 +87,12 @@ describe.skipIf(!oracleAvailable)(
       expect(await keyspaceOf(ours)).toEqual(await keyspaceOf(theirs));
     }
 
-    it.each(packages.flatMap(({ scripts }) => scripts))(
+    it.each(
+      quickSample(
+        packages.flatMap(({ scripts }) => scripts),
+        15,
+      ),
+    )(
       'the script $name returns the same replies on both servers when called with meaningless arguments',
       async ({ source }) => {
         const calls = ARGUMENTS.map((args) => ['EVAL', source, String(KEY_COUNT), ...KEYS, ...args]);
@@ -94,7 +100,7 @@ describe.skipIf(!oracleAvailable)(
       },
     );
 
-    it.each(Object.keys(WORKLOADS))(
+    it.each(quickSample(Object.keys(WORKLOADS), 1))(
       'the recorded traffic of %s produces the same replies and keys',
       async (packageName) => {
         const trace = await recordCommands(WORKLOADS[packageName]!);

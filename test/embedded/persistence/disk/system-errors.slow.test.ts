@@ -215,7 +215,7 @@ it.each([TAKEOVER, 'rewrites the AOF'] as const)(
     }),
 );
 
-// Windows allows 32,767 characters. disk.test.ts simulates its limit of 260 for some calls.
+// Windows allows 32,767 characters. disk.slow.test.ts simulates its limit of 260 for some calls.
 it.skipIf(IS_WINDOWS)(
   "an engine loses no write if some of its paths exceed the system's length limit",
   async () => {

@@ -8,6 +8,7 @@ import { ListpackWriter } from '../../../../src/embedded/rdb/packed/listpack-wri
 import { readZiplist } from '../../../../src/embedded/rdb/packed/ziplist.ts';
 import { readZipmap } from '../../../../src/embedded/rdb/packed/zipmap.ts';
 import { RdbCorruptionError } from '../../../../src/embedded/rdb/rdb-corruption-error.ts';
+import { quickRuns } from '../../../support/quick-sample.ts';
 
 const text = fc
   .oneof(
@@ -91,7 +92,7 @@ describe('corrupted bytes', () => {
           expect(error).toBeInstanceOf(RdbCorruptionError);
         }
       }),
-      { numRuns: 3000 },
+      { numRuns: quickRuns(3000) },
     );
   });
 });

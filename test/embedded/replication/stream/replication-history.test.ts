@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Backlog } from '../../../../src/embedded/replication/stream/backlog.ts';
 import { ReplicationHistory } from '../../../../src/embedded/replication/stream/replication-history.ts';
+import { quickRuns } from '../../../support/quick-sample.ts';
 
 /** Creates a history with predictable replication IDs: 1, 2, 3 … */
 function historyOf(): ReplicationHistory {
@@ -34,7 +35,7 @@ describe('the replication backlog', () => {
           ).toBe(true);
         }
       }),
-      { numRuns: 200 },
+      { numRuns: quickRuns(200) },
     );
   });
 

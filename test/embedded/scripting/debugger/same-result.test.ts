@@ -6,6 +6,7 @@ import { ErrorReply, type Reply } from '../../../../src/base/reply.ts';
 import { SYNCHRONOUS_PEER } from '../../../../src/embedded/core/client/session.ts';
 import { openDebugger } from '../../../../src/embedded/engine/debug/open-debugger.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { quickRuns } from '../../../support/quick-sample.ts';
 import { luaProgram } from '../../../vm/fuzz/lua/program.ts';
 
 const KEYS = ['str', 'num', 'list', 'hash', 'set', 'zset', 'stream', 'new'].map((key) => bytes(key));
@@ -46,6 +47,6 @@ it('random scripts return the same reply in the debugger as without it', () => {
       script.move('on', 'forward');
       expect(script.reply).toEqual(expected);
     }),
-    { numRuns: PROGRAMS, endOnFailure: true },
+    { numRuns: quickRuns(PROGRAMS), endOnFailure: true },
   );
 });

@@ -8,6 +8,7 @@ import { parseAnswers } from '../../../../src/locks/redlock/core/reply.ts';
 import { acquireRequest, type Request } from '../../../../src/locks/redlock/core/request.ts';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import { createCachingEngine } from '../../../support/compile-cache.ts';
+import { quickSample } from '../../../support/quick-sample.ts';
 import { TAG, untag } from '../../../support/redlock/reply-tag.ts';
 
 const RECORD = 'lock:record';
@@ -62,7 +63,7 @@ describe('the fast path for acquiring a lock', () => {
     'in acquire.lua gives the same reply and keys as the general code path if the lock is %s',
     (_, lock) => {
       expect(GENERAL).not.toBe(FAST);
-      for (const { counter, floor, hint } of CASES) {
+      for (const { counter, floor, hint } of quickSample(CASES, 12)) {
         const setup = [
           [
             'HSET',

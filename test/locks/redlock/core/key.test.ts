@@ -7,6 +7,7 @@ import {
   restartRecordKey,
   SlotRecordKeys,
 } from '../../../../src/locks/redlock/core/key.ts';
+import { quickRuns } from '../../../support/quick-sample.ts';
 
 describe('keysOf', () => {
   it.each([
@@ -44,7 +45,7 @@ describe('keysOf', () => {
         for (const key of [lock, tokenCounter]) expect([others.lock, others.tokenCounter]).not.toContain(key);
         expect(others.tombstonePrefix).not.toBe(tombstonePrefix);
       }),
-      { numRuns: 2_000 },
+      { numRuns: quickRuns(2_000) },
     );
   });
 });

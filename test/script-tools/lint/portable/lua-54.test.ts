@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { fromText } from '../../../../src/base/bytes.ts';
 import { createScriptLinter } from '../../../../src/script-tools/lint/lint.ts';
+import { quickSample } from '../../../support/quick-sample.ts';
 
 const lint = createScriptLinter({ target: 'dragonfly' });
 
@@ -53,7 +54,7 @@ it('reports nothing for a target that runs Lua 5.1', () => {
 const isInstalled = ['lua5.1', 'lua5.4'].every((name) => runOn(name, 'return 1') === '1');
 
 describe.skipIf(!isInstalled)('the real interpreters (needs lua5.1 and lua5.4)', () => {
-  it.each(CASES)(
+  it.each(quickSample(CASES, 4))(
     "give the same result only if the linter's verdict is 'ok': it is '%s' for %s",
     (verdict, script) => {
       const [old, current] = [runOn('lua5.1', script), runOn('lua5.4', script)];

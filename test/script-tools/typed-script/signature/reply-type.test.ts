@@ -9,6 +9,7 @@ import { makeSandboxes } from '../../../../src/script-tools/lint/sandbox/globals
 import { EXAMPLES } from '../../../../src/script-tools/playground/example/all.ts';
 import { readSignature } from '../../../../src/script-tools/typed-script/signature/signature.ts';
 import { filesBelow, ROOT } from '../../../support/project-files.ts';
+import { quickRuns } from '../../../support/quick-sample.ts';
 import { randomScript } from './random-script.ts';
 
 const sandboxes = makeSandboxes();
@@ -222,7 +223,7 @@ it('infers a type that matches the real reply of a random script', () => {
         true,
       );
     }),
-    { numRuns: 300 },
+    { numRuns: quickRuns(300) },
   );
 });
 

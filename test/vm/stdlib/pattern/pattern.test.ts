@@ -9,6 +9,7 @@ import { FailureMemo } from '../../../../src/vm/stdlib/pattern/failure-memo.ts';
 import { parsePattern } from '../../../../src/vm/stdlib/pattern/parse.ts';
 import { Pattern } from '../../../../src/vm/stdlib/pattern/pattern.ts';
 import { PatternCache } from '../../../../src/vm/stdlib/pattern/pattern-cache.ts';
+import { quickRuns } from '../../../support/quick-sample.ts';
 
 const atom = fc.constantFrom(
   ...[
@@ -84,7 +85,7 @@ describe('a Lua pattern', () => {
         }
         expect(all).toBe(cold);
       }),
-      { numRuns: 500 },
+      { numRuns: quickRuns(500) },
     );
   });
 
@@ -102,7 +103,7 @@ describe('a Lua pattern', () => {
           if (end >= 0) assert.deepEqual([knowing.starts, knowing.ends], [plain.starts, plain.ends]);
         }
       }),
-      { numRuns: 2000 },
+      { numRuns: quickRuns(2000) },
     );
   });
 
@@ -119,7 +120,7 @@ describe('a Lua pattern', () => {
         const cost = new SearchCost(items).totalSteps(subject.length + 1, (set) => longestRun(set, subject));
         expect(before - state.stepsLeft).toBeLessThanOrEqual(cost);
       }),
-      { numRuns: 2000, examples: [['%A-a*a?a+', ') ']] },
+      { numRuns: quickRuns(2000), examples: [['%A-a*a?a+', ') ']] },
     );
   });
 
@@ -178,7 +179,10 @@ describe.skipIf(lua.status !== 0)('patterns match as in lua5.1 (needs lua5.1)', 
   it('for randomly generated patterns and subjects', () => {
     // Without special characters, string.find does a plain substring search.
     const isPattern = ([text]: readonly [string, string]) => /[\^$*+?.([%-]/.test(text);
-    const rows = fc.sample(fc.tuple(patternText, subjectText).filter(isPattern), { seed: 11, numRuns: 1500 });
+    const rows = fc.sample(fc.tuple(patternText, subjectText).filter(isPattern), {
+      seed: 11,
+      numRuns: quickRuns(1500),
+    });
     const program = `
       for line in io.lines() do
         local p, s = line:match('^(.-)\\t(.*)$')
@@ -197,7 +201,7 @@ describe.skipIf(lua.status !== 0)('patterns match as in lua5.1 (needs lua5.1)', 
         print(table.concat(shown) .. (ok and '' or (fault:gsub('^.-:%d+: ', ''))))
       end`;
     const input = `${rows.map(([p, s]) => `${p}\t${s}`).join('\n')}\n`;
-    const theirs = spawnSync('lua5.1', ['-e', program], { input }).stdout.toString().trimEnd().split('\n');
+    const theirs = spawnSync('lua5.1', ['-e', program], { input }).stdout.toString().split('\n');
     const ours = rows.map(([p, s]) => matches(new Pattern(p), s));
     const label = (answers: string[]) => rows.map(([p, s], i) => `${p}\t${s}\t${answers[i]}`);
     expect(label(ours)).toEqual(label(theirs));

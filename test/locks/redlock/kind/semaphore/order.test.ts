@@ -72,7 +72,7 @@ it('each process gets its permits in the order of its calls, whatever the rivals
   await fc.assert(property, { seed: Number(SEED), numRuns: quickOrSlow(2, quickOrFull(10, 1_000)) });
 });
 
-describe.each([1, 3])('on %i servers', (servers) => {
+describe.each(quickOrSlow([1], [1, 3]))('on %i servers', (servers) => {
   async function partlyTaken(permits: number, taken: number) {
     const { trueClock, nodes, pod } = serviceFixture(servers);
     const [rival, locks] = [pod(), pod()];
