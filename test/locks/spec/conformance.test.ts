@@ -18,21 +18,27 @@ const REPLIES = {
   retire: 'retired unchanged',
   admit: 'admitted unchanged',
 };
+/** With some seeds, the first batch of sequences misses a rare reply. */
+const MAX_BATCHES = 4;
 
 it('the lock scripts do what their specification says, in every step of random sequences', async () => {
   const runner = new ScriptRunner();
   const seen = new Set<string>();
   const property = conformance({ scripts: loadScripts(), evaluate: runner.evaluate.bind(runner) }, seen);
-  await fc.assert(property, {
-    seed: Number(SEED),
-    numRuns: quickOrSlow(30, quickOrFull(400, 6_000)),
-    includeErrorInReport: true,
-  });
+  const search = (batch: number) =>
+    fc.assert(property, {
+      seed: Number(SEED) + 1_000 * batch,
+      numRuns: quickOrSlow(30, quickOrFull(400, 6_000)),
+      includeErrorInReport: true,
+    });
+  await search(0);
   // A short run doesn't reach every reply.
   if (IS_SAMPLED) return;
   const expected = Object.entries(REPLIES).flatMap(([script, words]) =>
     words.split(' ').map((word) => `${script} ${word}`),
   );
-  expect(expected.filter((reply) => !seen.has(reply))).toEqual([]);
+  const listUnseen = () => expected.filter((reply) => !seen.has(reply));
+  for (let batch = 1; batch < MAX_BATCHES && listUnseen().length > 0; batch++) await search(batch);
+  expect(listUnseen()).toEqual([]);
   expect(new Set([...seen].map((reply) => reply.split(' ')[0]))).toEqual(new Set(Object.keys(loadScripts())));
 }, 900_000);
