@@ -72,42 +72,34 @@ describe.each([
   [
     'a holder keeps its lock',
     { workload: 'hold', call: 'mutex', fault: 'silent', distance: 'regions' },
+    '0.9.0',
     /LockLost/,
   ],
   [
     'no step waits for a dead server',
     { workload: 'wait', call: 'mutex', fault: 'refused', distance: 'zones' },
+    '0.9.0',
     /percentile/,
   ],
   [
     'a job is not skipped silently',
     { workload: 'race', call: 'runOnce', fault: 'refused', distance: 'regions' },
+    '0.9.0',
     /nobody won/,
   ],
-] as const)('%s', (_, given, failure) => {
-  const scenario = { ...given, servers: 3, seed: 1 } as const;
+  [
+    "a reader uses its reservation if its request has overtaken the writer's release on one server",
+    { workload: 'wait', call: 'read-write', fault: 'refused', distance: 'zones', seed: 192830327 },
+    '0.12.0',
+    /percentile/,
+  ],
+] as const)('%s', (_, given, version, failure) => {
+  const scenario = { servers: 3, seed: 1, ...given } as const;
 
   it('holds', () => checkProgress(CURRENT, scenario));
 
-  it('fails for version 0.9', async () => {
-    await expect(checkProgress(RELEASES['0.9.0'], scenario)).rejects.toThrow(failure);
-  });
-});
-
-describe("a reader uses its reservation if its request has overtaken the writer's release on one server", () => {
-  const scenario: Scenario = {
-    workload: 'wait',
-    call: 'read-write',
-    fault: 'refused',
-    servers: 3,
-    distance: 'zones',
-    seed: 192830327,
-  };
-
-  it('holds', () => checkProgress(CURRENT, scenario));
-
-  it('fails for version 0.12', async () => {
-    await expect(checkProgress(RELEASES['0.12.0'], scenario)).rejects.toThrow(/percentile/);
+  it(`fails for version ${version}`, async () => {
+    await expect(checkProgress(RELEASES[version], scenario)).rejects.toThrow(failure);
   });
 });
 
