@@ -2,6 +2,7 @@
  * Tests the scripts of third-party packages. All of them compile, they fail as on redis-server when given nonsense
  * arguments, and each package's real traffic produces the same replies and keys.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { pack } from 'msgpackr';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
@@ -71,11 +72,15 @@ describe.skipIf(!oracleAvailable)(
       await oracle.stop();
     });
 
+    async function resetOracle(): Promise<void> {
+      await theirs('FLUSHALL');
+      await theirs('SCRIPT', 'FLUSH');
+    }
+
     async function sameOnBoth(requests: readonly (readonly string[])[]): Promise<void> {
       const session = new EngineConnection(new Engine({ compat: REFERENCE_COMPAT }));
       const ours: SendCommand = (...argv) => session.callAndAwaitReply(argv);
-      await theirs('FLUSHALL');
-      await theirs('SCRIPT', 'FLUSH');
+      await resetOracle();
       const startMs = Date.now();
       for (const argv of requests) {
         const actual = maskTimestamps(await ours(...argv));
@@ -84,7 +89,14 @@ describe.skipIf(!oracleAvailable)(
           expected,
         );
       }
-      expect(await keyspaceOf(ours)).toEqual(await keyspaceOf(theirs));
+      const keyspace = await keyspaceOf(ours);
+      // Redis 7.0 reads the clock twice in `PEXPIRE key 1`, and deletes the key at once if the clock ticks in between.
+      // BullMQ's relayPublish runs that command, so the oracle gets a second run. The engine's result stays as it is.
+      if (!isDeepStrictEqual(keyspace, await keyspaceOf(theirs))) {
+        await resetOracle();
+        for (const argv of requests) await theirs(...argv);
+      }
+      expect(keyspace).toEqual(await keyspaceOf(theirs));
     }
 
     it.each(
