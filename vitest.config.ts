@@ -67,7 +67,7 @@ const COMPARING = ['test/embedded/differential', 'test/embedded/commands'];
 export default defineConfig(({ mode }) => {
   const isComparing = /^(redis|valkey)-/.test(mode);
   // Slow tests often wait for other processes.
-  const maxWorkers = countWorkers() + (mode === 'slow' ? Math.min(countWorkers(), 2) : 0);
+  const maxWorkers = countWorkers() + (mode === 'slow' ? 1 : 0);
   const project = (name: string, directories: readonly string[], without: readonly string[] = []) => ({
     test: {
       name,
