@@ -18,8 +18,8 @@ const OUTAGE_MS = 4_000;
 /** The pods share this process. If all recovered at once, they could delay a probe by more than the second that a call waits for it. */
 const STAGGER_MS = 300;
 
-async function openPod({ open }: ClientRow, port: number) {
-  const { client, end } = await open(port);
+async function openPod({ open }: ClientRow, port: number, extraOptions?: object) {
+  const { client, end } = await open(port, extraOptions);
   (client as Redis).on('error', () => {});
   return { client, end, locks: new Redlock([client]) };
 }
@@ -144,6 +144,9 @@ describe("locks.close() during an outage keeps the application's commands", () =
     ['aa', 'uaau', 'auau', 'ab', 'uab', 'abab'].map((queue) => ({ ...row, queue })),
   );
 
+  // node-redis 6 rejects a command after 5 s in its queue, and a busy machine can make the outage that long.
+  const patient = { commandOptions: { timeout: 120_000 } };
+
   it.concurrent.for(cases)('$title with the queue $queue', async (row, { expect, onTestFinished }) => {
     const [engine, port] = [new Engine(), await freePort()];
     if (row.isCluster) {
@@ -151,7 +154,11 @@ describe("locks.close() during an outage keeps the application's commands", () =
       engine.call('CLUSTER', 'ADDSLOTSRANGE', 0, 16_383);
     }
     const server = await engine.listen({ host: HOST, port });
-    const { client, end, locks: a } = await openPod(row, port);
+    const {
+      client,
+      end,
+      locks: a,
+    } = await openPod(row, port, row.title.includes('node-redis 6') ? patient : {});
     const b = new Redlock([client]);
     onTestFinished(async () => {
       await end();
