@@ -23,7 +23,7 @@ afterAll(async () => {
 });
 
 const program = (body: string): string =>
-  `const Redis = require('ioredis'), redis = require('redis'), { env } = process; (async () => { ${body}; process.exit(); })()`;
+  `const Redis = require('ioredis'), { env } = process; (async () => { ${body}; process.exit(); })()`;
 const node = (body: string): string[] => [process.execPath, '-e', program(body)];
 const runScript = (at: number): string[] =>
   node(`console.log('reply', await new Redis(${at}).eval("return redis.call('INCR', KEYS[1])", 1, 'n'))`);
@@ -126,7 +126,7 @@ describe('--redirect', () => {
     const child = JSON.stringify(program(`await new Redis(${port}).set('key', 'from the child')`));
     const body = `
       require('child_process').execFileSync(process.execPath, ['-e', ${child}]);
-      const nodeRedis = await redis.createClient({ url: 'redis://localhost:${port}' }).connect();
+      const nodeRedis = await require('redis').createClient({ url: 'redis://localhost:${port}' }).connect();
       const tls = new Redis('rediss://user:secret@localhost:${port}');
       const cluster = new Redis.Cluster([{ host: '127.0.0.1', port: ${port} }]);
       const other = new Redis(env.REDIS_URL);
@@ -171,7 +171,7 @@ describe('--redirect', () => {
     const body = `
       const options = { username: 'app', password: 'secret' }, host = env.REDIS_HOST, port = +env.REDIS_PORT;
       console.log(await new Redis({ ...options, host, port, tls: {} }).incr('n'));
-      console.log(await (await redis.createClient({ ...options, socket: { host, port, tls: true } }).connect()).incr('n'));
+      console.log(await (await require('redis').createClient({ ...options, socket: { host, port, tls: true } }).connect()).incr('n'));
       console.log(await new Redis('redis://cache:1').incr('n'))`;
     expect(await run(['exec', '--redirect', ...node(body)], 0)).toEqual({
       code: 0,
@@ -184,7 +184,7 @@ describe('--redirect', () => {
     const body = `
       console.log(await new Promise((done) => new Redis(${port}).on('error', (error) => done(error.message))));
       const socket = { port: ${port}, reconnectStrategy: false };
-      await redis.createClient({ socket }).on('error', () => {}).connect().catch((error) => console.log(error.message));
+      await require('redis').createClient({ socket }).on('error', () => {}).connect().catch((error) => console.log(error.message));
       console.log(await new Redis(env.REDIS_URL).ping(), await new Redis('redis://cache').ping())`;
     const { stdout } = await cli.run(['exec', '--redirect', ...node(body)], '', {
       TIDELOCK_ADDRESSES: 'cache:6379',

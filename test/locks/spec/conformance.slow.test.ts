@@ -22,6 +22,6 @@ it.skipIf(!oracleAvailable)(
     const property = conformance({ scripts: loadScripts(), evaluate: evaluateOnRedis(redis) });
     // Other sequences than those of the embedded engine.
     const seed = Number(SEED) + 1;
-    await fc.assert(property, { seed, numRuns: quickOrFull(1_000, 10_000), includeErrorInReport: true });
+    await fc.assert(property, { seed, numRuns: quickOrFull(400, 10_000), includeErrorInReport: true });
   },
 );

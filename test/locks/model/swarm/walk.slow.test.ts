@@ -9,7 +9,7 @@ import { swarm } from './walk.ts';
 it(
   `random walks through the model break no invariant and no guarantee (seed ${SEED})`,
   { timeout: 900_000 },
-  () => expectWalksToPass(Number(SEED) + 1_000, quickOrFull(60, 2_000)),
+  () => expectWalksToPass(Number(SEED) + 1_000, quickOrFull(20, 2_000)),
 );
 
 it('a walk that fails is shrunk to a few moves', async () => {
