@@ -37,6 +37,7 @@ export class Lock {
   readonly #isNested: boolean;
   /** Set once a nested lock has been released. The outer lock is still held. */
   #nestedRelease: Release | undefined;
+  #wasReleaseCalled = false;
 
   /**
    * @param isNested the lock was re-entered, so releasing it leaves the outer lock held
@@ -58,6 +59,11 @@ export class Lock {
   /** @internal */
   get isNested(): boolean {
     return this.#isNested;
+  }
+
+  /** Whether the application has released or transferred the lock. The release at the end of `using` doesn't count. @internal */
+  get isGivenUp(): boolean {
+    return this.#wasReleaseCalled || this.#heldLock.isTransferred;
   }
 
   /**
@@ -159,6 +165,7 @@ export class Lock {
    * ```
    */
   release(): Promise<Release> {
+    this.#wasReleaseCalled = true;
     if (!this.#isNested)
       return this.#heldLock.isAbandoned ? this.#releaseAfterNestedWork() : this.#heldLock.release();
     this.#nestedRelease ??= { wasHeld: this.#heldLock.isHeld, verdicts: [] };

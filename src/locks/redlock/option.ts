@@ -97,7 +97,8 @@ export interface LockOptions {
   readonly permits?: number;
   /**
    * Lets a `using` callback acquire its own lock again instead of waiting for itself. Set it in both the outer and the
-   * inner call. The inner lock has the same fencing token. This also works after an `await`.
+   * inner call. The inner lock has the same fencing token. If the outer callback has lost its lock, the inner call throws
+   * {@link LockLost}. This also works after an `await`.
    * @defaultValue `false`
    */
   readonly reentrant?: boolean;

@@ -1,7 +1,10 @@
 /**
  * Tracks the locks that were acquired with `reentrant: true`. If the callback of such a lock asks for the same lock
  * again, it re-enters the held lock with the same token, instead of waiting for itself.
+ *
+ * It never gets a new lock because the old one was lost. A new token would carry the callback's stale reads past a fence.
  */
+import type { Lock } from '../lock.ts';
 import type { HeldLock } from './held-lock.ts';
 import { lockScopes } from './scope.ts';
 
@@ -14,21 +17,23 @@ export interface LockCoverage {
 }
 
 export class ReentrantLocks {
-  readonly #coverage = new WeakMap<HeldLock, LockCoverage>();
+  readonly #outerLocks = new WeakMap<HeldLock, { readonly outer: Lock; readonly coverage: LockCoverage }>();
 
-  add(held: HeldLock, coverage: LockCoverage): void {
-    this.#coverage.set(held, coverage);
+  add(outer: Lock, coverage: LockCoverage): void {
+    this.#outerLocks.set(outer.held, { outer, coverage });
   }
 
   /**
-   * Finds the lock of an enclosing callback that covers the request.
-   * @throws RangeError if such a lock covers only part of the request, or is a read lock where a write lock is
-   * requested, because the caller would wait for itself
+   * Finds the lock of a running, enclosing callback that covers the request, unless the application has released or transferred it.
+   * @throws LockLost if that lock is no longer held
+   * @throws RangeError if it covers only part of the request, or is a read lock where a write lock is requested, because the
+   * caller would wait for itself
    */
   find(wanted: LockCoverage): HeldLock | undefined {
     for (const held of lockScopes.enclosing()) {
-      const coverage = this.#coverage.get(held);
-      if (coverage?.permits !== wanted.permits || !held.isHeld) continue;
+      const entry = this.#outerLocks.get(held);
+      if (entry?.coverage.permits !== wanted.permits || entry.outer.isGivenUp) continue;
+      const { coverage } = entry;
       const covered = wanted.resources.filter((resource) => coverage.resources.includes(resource));
       if (covered.length === 0) continue;
       if (covered.length < wanted.resources.length)
@@ -37,6 +42,7 @@ export class ReentrantLocks {
         throw new RangeError(
           `cannot upgrade the read lock on ${covered.join(', ')} to a write lock, because the call would wait for itself: acquire the write lock in the outer call`,
         );
+      held.ensureValid();
       return held;
     }
     return undefined;

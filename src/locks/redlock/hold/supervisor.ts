@@ -5,6 +5,7 @@
 import { LockLost } from '../error.ts';
 import { Latch } from '../scheduling/latch.ts';
 import type { HeldLock } from './held-lock.ts';
+import { lockScopes } from './scope.ts';
 
 /** When its lock is lost, a callback has this long to stop by itself, so that its own error can be reported. */
 export const LOCK_LOSS_GRACE_MS = 1_000;
@@ -17,6 +18,8 @@ export interface Supervision {
   findStopReason(): unknown;
   /** Returns the reason of the lock's signal, unless the work has transferred its lock. */
   findLoss(): LockLost | undefined;
+  /** Treats `work` as part of the lock's callback until it settles, even after a timeout. Missing before 0.14. */
+  follow?(work: Promise<unknown>): void;
   finish(): void;
 }
 
@@ -61,6 +64,10 @@ export class Supervisor implements Supervision {
     const held = this.#held;
     if (held.isTransferred) return undefined;
     return held.isHeld && !held.context.cancellations.isClosed ? undefined : held.signal.reason;
+  }
+
+  follow(work: Promise<unknown>): void {
+    lockScopes.keepOpenFor(work);
   }
 
   finish(): void {

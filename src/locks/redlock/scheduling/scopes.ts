@@ -6,35 +6,49 @@ import { isCloudflareWorker } from '../../../base/platform/runtime.ts';
 interface Scope<Value> {
   readonly value: Value;
   readonly outer: Scope<Value> | undefined;
-  /** Timers and sockets that a callback creates inherit its scope, and can outlive it. */
-  isOpen: boolean;
+  /** The work that keeps the scope open. Timers and sockets that a callback creates inherit its scope, and can outlive it. */
+  workCount: number;
 }
 
 export class Scopes<Value> {
   readonly #storage = new AsyncLocalStorage<Scope<Value>>();
-  #openCount = 0;
+  #workCount = 0;
 
   /** Runs a callback in a new scope. */
   async run<T>(value: Value, callback: () => Promise<T> | T): Promise<T> {
     // Skip closed scopes, or a job that schedules its own next run would build an endless chain.
     let outer = this.#storage.getStore();
-    while (outer?.isOpen === false) outer = outer.outer;
-    const scope: Scope<Value> = { value, outer, isOpen: true };
-    this.#openCount++;
+    while (outer?.workCount === 0) outer = outer.outer;
+    const scope: Scope<Value> = { value, outer, workCount: 1 };
+    this.#workCount++;
     try {
       return await this.#storage.run(scope, callback);
     } finally {
-      scope.isOpen = false;
-      // Before Node 24, an enabled AsyncLocalStorage slows down every promise in the process. Workers can't disable it.
-      if (--this.#openCount === 0 && !isCloudflareWorker()) this.#storage.disable();
+      this.#finishWork(scope);
     }
+  }
+
+  /** Keeps the caller's innermost scope open until `work` has settled, even if its callback returns before that. */
+  keepOpenFor(work: Promise<unknown>): void {
+    const scope = this.#storage.getStore();
+    if (scope === undefined || scope.workCount === 0) return;
+    scope.workCount++;
+    this.#workCount++;
+    const finish = () => this.#finishWork(scope);
+    work.then(finish, finish);
   }
 
   /** Returns the values of the scopes that the caller is inside of, innermost first. */
   enclosing(): readonly Value[] {
     const values: Value[] = [];
     for (let scope = this.#storage.getStore(); scope !== undefined; scope = scope.outer)
-      if (scope.isOpen) values.push(scope.value);
+      if (scope.workCount > 0) values.push(scope.value);
     return values;
+  }
+
+  #finishWork(scope: Scope<Value>): void {
+    scope.workCount--;
+    // Before Node 24, an enabled AsyncLocalStorage slows down every promise in the process. Workers can't disable it.
+    if (--this.#workCount === 0 && !isCloudflareWorker()) this.#storage.disable();
   }
 }

@@ -2,9 +2,15 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
-import { LockUnavailable } from '../../../../src/locks/redlock/error.ts';
+import { LockLost, LockUnavailable } from '../../../../src/locks/redlock/error.ts';
 import type { Lock } from '../../../../src/locks/redlock/lock.ts';
-import { advanceTime, advanceUntilSettled, quorumFixture } from '../../../support/redlock/quorum.ts';
+import type { LockOptions, Redlock } from '../../../../src/redlock.ts';
+import {
+  advanceTime,
+  advanceUntilSettled,
+  quorumFixture,
+  serviceFixture,
+} from '../../../support/redlock/quorum.ts';
 
 const REENTRANT = { reentrant: true, ttlMs: 1_000, waitMs: 0 } as const;
 
@@ -102,6 +108,117 @@ describe('a reentrant lock', () => {
       expect(nested.filter((lock) => lock.deref() !== undefined).length).toBeLessThan(10);
     });
   });
+});
+
+describe.each<readonly [string, LockOptions]>([
+  ['a mutex', {}],
+  ['a fair lock', { fair: true }],
+  ['a read lock', { shared: true }],
+  ['a permit', { permits: 2 }],
+])('a nested call for %s', (_, kind) => {
+  const options = { ...kind, reentrant: true, ttlMs: 1_000 };
+  const CALLS: Readonly<Record<string, (locks: Redlock) => Promise<unknown>>> = {
+    acquire: (locks) => locks.acquire('a', options),
+    tryAcquire: (locks) => locks.tryAcquire('a', options),
+    using: (locks) => locks.using('a', options, () => {}),
+    tryUsing: (locks) => locks.tryUsing('a', options, () => {}),
+  };
+
+  /** Makes the nested call from wherever `run` calls it, and returns its outcome with the number of locks that Redis has granted. */
+  async function runNested(
+    run: (
+      scene: ReturnType<typeof serviceFixture> & { locks: Redlock; nest: () => Promise<void> },
+    ) => unknown,
+    call = CALLS.using!,
+  ) {
+    const fixture = serviceFixture();
+    const locks = fixture.pod();
+    let outcome: unknown = 'not called';
+    const nest = async () => {
+      outcome = await call(locks).then(
+        () => 'granted',
+        (error: unknown) => error,
+      );
+    };
+    void Promise.allSettled([run({ ...fixture, locks, nest })]);
+    await fixture.trueClock.advanceAsync(10_000);
+    return { outcome, grants: locks.counters.grants };
+  }
+
+  // `using` waits for its callback for one second after the loss, and then releases the lock itself.
+  describe.each([
+    ['at once', 0],
+    ['after using has stopped waiting for the callback', 3_000],
+  ])('%s', (_when, delayMs) => {
+    it.each(Object.entries(CALLS))('makes %s throw the LockLost of the outer lock', async (_name, call) => {
+      let loss: unknown;
+      const result = await runNested(
+        ({ locks, nest, node, pause }) =>
+          locks.using('a', options, async ({ signal }) => {
+            for (const key of node.engine.call('KEYS', 'lock:*{a}*') as string[])
+              node.engine.call('DEL', key);
+            await new Promise((resolve) => signal.addEventListener('abort', resolve));
+            loss = signal.reason;
+            await pause(delayMs);
+            await nest();
+          }),
+        call,
+      );
+      expect(loss).toBeInstanceOf(LockLost);
+      expect(result.outcome).toBe(loss);
+      expect(result.grants).toBe(1);
+    });
+  });
+
+  it('throws LockLost in a re-entered callback that has outlived the outer one', async () => {
+    const result = await runNested(({ locks, nest, pause }) =>
+      locks.using('a', options, async () => {
+        void Promise.allSettled([locks.using('a', options, () => pause(200).then(nest))]);
+        await pause(100);
+      }),
+    );
+    expect(result).toEqual({ outcome: expect.any(LockLost), grants: 1 });
+  });
+
+  it.each([
+    ['released', 0],
+    ['expired', 3_000],
+  ])('acquires a new lock in a job that outlives a callback whose lock has been %s', async (_end, workMs) => {
+    const result = await runNested(({ locks, nest, pause }) =>
+      locks.using('a', { ...options, maxHoldMs: 1_000 }, () => {
+        void pause(5_000).then(nest);
+        return pause(workMs);
+      }),
+    );
+    expect(result).toEqual({ outcome: 'granted', grants: 2 });
+  });
+
+  it.each([
+    ['held', 0],
+    ['lost', 3_000],
+  ])('acquires a new lock after the callback has released its %s lock', async (_state, workMs) => {
+    const result = await runNested(({ locks, nest, pause }) =>
+      locks.using('a', { ...options, maxHoldMs: 1_000 }, async (outer) => {
+        await pause(workMs);
+        await outer.release();
+        await nest();
+      }),
+    );
+    expect(result).toEqual({ outcome: 'granted', grants: 2 });
+  });
+});
+
+it('lets a callback that has lost its lock take another name, or its own after a transfer', async () => {
+  const { pod, pause, trueClock } = serviceFixture();
+  const locks = pod();
+  const taken: string[] = [];
+  const take = (name: string) => locks.using(name, { reentrant: true }, () => taken.push(name));
+  void Promise.allSettled([
+    locks.using('a', { ...REENTRANT, maxHoldMs: 1_000 }, () => pause(1_500).then(() => take('b'))),
+    locks.using('c', REENTRANT, (lock) => lock.transfer().then(() => take('c'))),
+  ]);
+  await trueClock.advanceAsync(5_000);
+  expect(taken.sort()).toEqual(['b', 'c']);
 });
 
 it.each([0, 100])(

@@ -65,8 +65,10 @@ class Attempt<Entry, T> {
   async run(): Promise<Outcome<T>> {
     const supervision = this.#supervision;
     const timeout = supervision.whenTimedOut.then(() => Promise.reject(supervision.findStopReason()));
+    const work = this.#enterAndWork();
+    supervision.follow?.(work);
     try {
-      return await Promise.race([this.#enterAndWork(), timeout]);
+      return await Promise.race([work, timeout]);
     } catch (error) {
       return this.#classifyFailure(error);
     } finally {

@@ -205,15 +205,31 @@ describe('the outcome of fence.using', () => {
     });
   });
 
-  it('is unknown if a reentrant call has acquired the lost lock again, and committed', async () => {
-    const { call, fence, locks, loseLock, write } = createService();
-    const result = await call({ retries: 3, reentrant: true }, async (entry, { signal }) => {
-      loseLock();
-      await once(signal, 'abort');
-      await fence.using(locks, 'a', { reentrant: true }, (inner) => inner.transaction(write));
-      await entry.transaction(write);
+  it.each([
+    ['knows', true],
+    ["doesn't know yet", false],
+  ])(
+    'starts over, without a write, if a nested call runs when its caller %s that it has lost the lock',
+    async (_, knows) => {
+      const { call, fence, locks, takeOver, write } = createService();
+      const tokens: number[] = [];
+      const result = await call({ retries: 1, reentrant: true }, async (_entry, { signal, token }) => {
+        if (tokens.push(token) === 1) await Promise.all([knows && once(signal, 'abort'), takeOver()]);
+        await fence.using(locks, 'a', { reentrant: true, retries: 3 }, (inner) => inner.transaction(write));
+        return token;
+      });
+      expect(result).toMatchObject({ value: tokens[1], runs: 2, writes: 1 });
+    },
+  );
+
+  it('gives no new lock to a nested call of a callback that has outlasted maxHoldMs', async () => {
+    const { call, locks, pause } = createService();
+    let nested: unknown;
+    await call({ maxHoldMs: 1_000, reentrant: true }, async () => {
+      await pause(5_000);
+      nested = await locks.acquire('a', { reentrant: true }).catch((error) => error);
     });
-    expect(result).toMatchObject({ value: expect.any(OutcomeUnknown), runs: 1, writes: 1 });
+    expect(nested).toBeInstanceOf(LockLost);
   });
 
   it("can't be changed through an entry that has escaped", async () => {
