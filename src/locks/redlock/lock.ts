@@ -155,7 +155,7 @@ export class Lock {
   }
 
   /**
-   * Releases the lock on every server. It only rejects if your `telemetry.record` throws, and calling it again returns
+   * Releases the lock on every server. It never rejects, and calling it again returns
    * the same result. If you re-acquired the lock with `reentrant`, the outer lock stays held.
    *
    * @example
@@ -211,8 +211,7 @@ export class Lock {
     const enclosingValues = lockScopes.enclosing().map(({ value }) => value);
     const nested = abandonedCallbacks.listStartedAfter(held.sequenceNumber, enclosingValues);
     if (nested.length === 0) return held.release();
-    // A release only rejects if the user's telemetry throws, and no caller is left to receive that error.
-    void Promise.allSettled([Promise.all(nested).then(() => held.release())]);
+    void Promise.all(nested).then(() => held.release());
     return Promise.resolve({ wasHeld: false, verdicts: [] });
   }
 

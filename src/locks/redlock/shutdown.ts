@@ -154,8 +154,7 @@ export class Shutdown {
     if (this.isDraining) this.#work.abandonCallbacks();
     this.#giveUpLocksInUse();
     const locks = [...this.#work.listLocks(), ...this.#endedLocks];
-    // A release rejects if the user's telemetry throws, which must not leave the connections open.
-    await Promise.allSettled(
+    await Promise.all(
       locks.filter((held) => held.isReleased || !this.isDraining).map((held) => held.release()),
     );
     await this.#stopServices();

@@ -79,7 +79,7 @@ it.each(quickSample(HOOKS, 4))(
     await clock.advanceAsync(15_000);
 
     expect(fail).toHaveBeenCalled();
-    expect(warn).toHaveBeenCalledTimes(isTelemetry && failing !== 'record release' ? 1 : 0);
+    expect(warn).toHaveBeenCalledTimes(isTelemetry ? 1 : 0);
     fail.mockImplementation(() => undefined);
     await clock.advanceUntil(Promise.all(useAll(1_000)));
     expect([locks.counters.held, locks.work.callbackCount]).toEqual([0, 0]);

@@ -16,10 +16,7 @@ export interface ReportedLock {
   readonly remainingMs: number;
 }
 
-/**
- * Releases a lock by calling `run`, and reports the release. Listeners run in the caller's async context, and an error
- * that the telemetry code throws is passed on to the caller.
- */
+/** Releases a lock by calling `run`, and reports the release. Listeners run in the caller's async context. */
 export async function reportRelease(
   { reporter }: QuorumContext,
   { resources, value, token, winningRound }: ReportedLock,

@@ -1,10 +1,13 @@
 /**
  * Reports what happens to the locks of one quorum: events are counted, published and passed to telemetry. Without
  * listeners, reporting an event only increments a counter.
+ *
+ * An observer can't change a call's outcome. It gets copies, nothing waits for it, and its errors become a warning.
  */
 import { type Channel, channel } from 'node:diagnostics_channel';
+import { isError, tryOrUndefined } from '../../../base/error.ts';
 import { warnOnce } from '../../../base/input/warning.ts';
-import { toError } from '../core/call.ts';
+import type { World } from '../../../base/world.ts';
 import { LOCK_CHANNELS, type LockEvent, type LockEvents } from './event.ts';
 
 /** Totals since the `Redlock` was created. See {@link Redlock.counters}. */
@@ -37,10 +40,10 @@ export interface LockSpan<T> {
 
 /**
  * Receives the spans and events of a `Redlock`. Use {@link openTelemetry}, or implement it for another monitoring
- * system. If a method throws, the locks carry on and emit a warning. Only `release` rejects if `record` throws.
+ * system. If a method throws or rejects, the locks carry on and emit a warning. They don't wait for either method.
  */
 export interface LockTelemetry {
-  /** Calls `run` inside a span, and passes on its result or error. */
+  /** Calls `run` inside a span. If you don't call it right away, the operation starts without your span. */
   span<T>(span: LockSpan<T>, run: () => Promise<T>): Promise<T>;
   /**
    * Records an event. It is called after the event, in the async context of the call that caused it. For a loss or an
@@ -72,13 +75,14 @@ class EventChannel<Event extends LockEvent> {
   report(make: () => Event): void {
     this.count++;
     if (!this.hasListeners) return;
-    const event = make();
+    const event = copyEvent(make());
     this.#channel.publish(event);
     try {
-      this.#telemetry?.record(event);
+      // An async method has the type of `record` too.
+      const pending: unknown = this.#telemetry?.record(event);
+      if (pending !== undefined)
+        Promise.resolve(pending).catch((error) => warnOfTelemetryError('record', error));
     } catch (error) {
-      // A release is complete by now. Other events are reported in the middle of an operation, or from a timer.
-      if (event.kind === 'release') throw error;
       warnOfTelemetryError('record', error);
     }
   }
@@ -93,8 +97,10 @@ export class EventReporter {
   readonly losses: EventChannel<LockEvents['loss']>;
   readonly releases: EventChannel<LockEvents['release']>;
   readonly #telemetry: LockTelemetry | undefined;
+  readonly #world: World;
 
-  constructor(telemetry: LockTelemetry | undefined) {
+  constructor(telemetry: LockTelemetry | undefined, world: World) {
+    this.#world = world;
     this.hasSpans = telemetry !== undefined;
     this.#telemetry = telemetry;
     this.rounds = new EventChannel('round', telemetry);
@@ -117,23 +123,37 @@ export class EventReporter {
     };
   }
 
-  /** Runs an operation, inside a span if there is telemetry. */
+  /** Runs an operation exactly once, inside a span if there is telemetry, and passes on the operation's own outcome. */
   span<T>(span: LockSpan<T>, run: () => Promise<T>): Promise<T> {
-    return this.#telemetry === undefined ? run() : runInSpan(this.#telemetry, span, run);
+    const telemetry = this.#telemetry;
+    if (telemetry === undefined) return run();
+    return new Promise((resolve) => {
+      let outcome: Promise<T> | undefined;
+      const runOnce = () => {
+        if (outcome === undefined) resolve((outcome = run()));
+        return outcome;
+      };
+      // A span that rejects with a failed operation has done its job.
+      const onError = (error: unknown) =>
+        runOnce().then(
+          () => warnOfTelemetryError('span', error),
+          () => {},
+        );
+      try {
+        const traced = telemetry.span({ ...span, resources: [...span.resources] }, runOnce);
+        Promise.resolve(traced).then(() => void runOnce(), onError);
+      } catch (error) {
+        void onError(error);
+      }
+      if (outcome === undefined) this.#world.defer(runOnce);
+    });
   }
 }
 
-/** Runs an operation exactly once, and passes on its own outcome, even if the telemetry throws before or after it. */
-async function runInSpan<T>(telemetry: LockTelemetry, span: LockSpan<T>, run: () => Promise<T>): Promise<T> {
-  let outcome: Promise<T> | undefined;
-  const runOnce = () => (outcome ??= run());
-  try {
-    await telemetry.span(span, runOnce);
-  } catch (error) {
-    await runOnce();
-    warnOfTelemetryError('span', error);
-  }
-  return runOnce();
+/** A fence reads the lock's own `resources`, so a listener that sorts or truncates them must get a copy. */
+function copyEvent<Event extends LockEvent>(event: Event): Event {
+  const verdicts = 'verdicts' in event && { verdicts: event.verdicts.map((verdict) => ({ ...verdict })) };
+  return { ...event, resources: [...event.resources], ...verdicts };
 }
 
 /** Only the first error is shown, because one for each lock would flood the log. */
@@ -141,6 +161,6 @@ function warnOfTelemetryError(method: keyof LockTelemetry, error: unknown): void
   warnOnce(
     'TIDELOCK_TELEMETRY',
     `Your telemetry.${method} threw, so some lock telemetry is missing. The locks aren't affected.`,
-    toError(error).stack,
+    isError(error) ? error.stack : tryOrUndefined(() => String(error)),
   );
 }

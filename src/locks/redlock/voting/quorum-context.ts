@@ -140,7 +140,7 @@ export function buildContext(
     inspections: new Throttle(settings.world, MAX_INSPECTIONS, isStalled),
     values,
     tokenHints: new TokenHints(settings.world),
-    reporter: new EventReporter(settings.telemetry),
+    reporter: new EventReporter(settings.telemetry, settings.world),
     safeguards,
     restartPolicy,
   });

@@ -148,16 +148,4 @@ describe('telemetry', () => {
     );
     expect(contexts).toEqual(['the caller']);
   });
-
-  it('makes release reject rather than hang if its record method throws', async () => {
-    const { client, trueClock } = quorumFixture(3);
-    const record = ({ kind }: LockEvent) => {
-      if (kind === 'release') throw new Error('no collector');
-    };
-    const lock = await client({ telemetry: { ...spans, record } }).acquire('a');
-    expect(await advanceUntilSettled(trueClock, lock.release())).toEqual({
-      value: new Error('no collector'),
-      tookMs: 0,
-    });
-  });
 });
