@@ -4,9 +4,9 @@
  */
 
 import { type Command, InvalidArgumentError } from 'commander';
+import { isLoopback } from '../../base/input/loopback.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
-import { isLoopback } from '../../embedded/network/protected-mode.ts';
 import { ReplicaSet } from '../../embedded/topology/replica-set.ts';
 import { createCompatOption } from '../terminal/compat-option.ts';
 import {

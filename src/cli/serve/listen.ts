@@ -1,5 +1,6 @@
 /** Opens the listeners of `tidelock serve`: the TCP port, the TLS port and the Unix socket. */
 
+import { isLoopback } from '../../base/input/loopback.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import {
   CANNOT_LISTEN,
@@ -7,7 +8,6 @@ import {
   TLS_UPDATE_FAILED,
 } from '../../embedded/core/port/port-rebinders.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
-import { isLoopback } from '../../embedded/network/protected-mode.ts';
 import type { ListenOptions, Server } from '../../embedded/network/server.ts';
 import { type Setting, settingText } from './setting.ts';
 

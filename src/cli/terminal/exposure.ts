@@ -1,7 +1,7 @@
 /** The options and warnings for servers that other machines can reach. */
 import { Option } from 'commander';
+import { isLoopback } from '../../base/input/loopback.ts';
 import type { Core } from '../../embedded/core/core.ts';
-import { isLoopback } from '../../embedded/network/protected-mode.ts';
 
 /** The options of `cluster` and `sentinel` that `serve` accepts as settings. */
 export interface ExposureOptions {

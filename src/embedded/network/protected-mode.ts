@@ -1,4 +1,5 @@
 /** Protected mode: while the default user has no password, only clients on the same machine are accepted. */
+import { isLoopback } from '../../base/input/loopback.ts';
 import type { Core } from '../core/core.ts';
 
 /** The message of redis-server 7.0, sent before the connection is closed. */
@@ -13,9 +14,4 @@ export function isDeniedByProtectedMode({ config, users }: Core, remoteAddress: 
     remoteAddress !== undefined &&
     !isLoopback(remoteAddress)
   );
-}
-
-/** Whether an address or a host name always means this machine. It may have the `-` that `bind` allows. */
-export function isLoopback(host: string): boolean {
-  return /^-?(localhost|(::ffff:)?127(\.\d{1,3}){3}|::1|\[::1\])$/i.test(host);
 }

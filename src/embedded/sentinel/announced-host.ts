@@ -3,9 +3,9 @@
  * 0.0.0.0, but the whole group runs in one process, so the address at which it has reached the sentinel works.
  */
 import { bytes } from '../../base/bytes.ts';
+import { isLoopback } from '../../base/input/loopback.ts';
 import { Push } from '../../base/reply.ts';
 import type { Session } from '../core/client/session.ts';
-import { isLoopback } from '../network/protected-mode.ts';
 
 const WILDCARD_HOSTS: ReadonlySet<string> = new Set(['0.0.0.0', '::', '*', '::*']);
 

@@ -4,8 +4,8 @@
  */
 
 import type { IncomingMessage } from 'node:http';
+import { isLoopback } from '../../base/input/loopback.ts';
 import type { Core } from '../core/core.ts';
-import { isLoopback } from '../network/protected-mode.ts';
 import { RestError } from './limit.ts';
 import { splitTarget } from './request.ts';
 

@@ -2,10 +2,10 @@
 
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { isLoopback } from '../../base/input/loopback.ts';
 import type { Core } from '../core/core.ts';
 import { TcpListener } from '../network/listener.ts';
 import { type MovableListener, PortSwitch } from '../network/movable-listener.ts';
-import { isLoopback } from '../network/protected-mode.ts';
 import { DEFAULT_HOST, type ListenOptions, type Server, scheduleFilePreload } from '../network/server.ts';
 import { GrowingBuffer } from '../wire/growing-buffer.ts';
 import { createAccessCheck } from './access.ts';
