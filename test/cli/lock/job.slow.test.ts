@@ -75,6 +75,12 @@ function stateOf(pid: number): string {
 
 const isAlive = (pid: number) => !['gone', 'Z', 'X'].includes(stateOf(pid));
 
+const childrenOf = (pid: number) =>
+  readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').map(Number);
+const runs = (program: string) => (pid: number) =>
+  readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')[0] === program;
+const hasPendingSignal = (pid: number) => !/^ShdPnd:\s0+$/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
+
 /** Stops the clock in the lock's last millisecond until the command is dead, and then lets the lock expire. */
 async function expectDeadBeforeExpiry(name: string, pid: number): Promise<void> {
   advance(Number(engine.call('PTTL', `lock:{${name}}`)) - 1);
@@ -126,12 +132,39 @@ describe.runIf(process.platform === 'linux')('tidelock lock', () => {
     });
   });
 
+  it.each([
+    ['tidelock alone, as with KillMode=mixed', () => []],
+    ['every process, as with KillMode=control-group', (children: number[]) => children],
+    [
+      'every Node process, as with pkill node',
+      (children: number[]) => children.filter(runs(process.execPath)),
+    ],
+  ])('delivers SIGTERM to the command once if it is sent to %s', async (_, selectOthers) => {
+    const script =
+      'trap "echo term" TERM; trap "echo hup; exit" HUP; echo pid $$.; while :; do sleep 0.05; done';
+    const running = startLock('stop', script);
+    await pidOf(running);
+    const main = Number(running.process.pid);
+    await until('the witness to start', () => childrenOf(main).some(runs('cat')));
+    // tidelock is frozen meanwhile, so that a slow machine can't spread the signals out.
+    const others = selectOthers(childrenOf(main));
+    process.kill(main, 'SIGSTOP');
+    for (const pid of [main, ...others]) process.kill(pid, 'SIGTERM');
+    if (others.length > 1) await running.waitForOutput(/term/);
+    await until('the witness to die', () => !others.slice(2).some(isAlive));
+    process.kill(main, 'SIGCONT');
+    await running.waitForOutput(/term/);
+    // tidelock forwards signals in order, so a second SIGTERM would come before this one.
+    await until('tidelock to take its signal', () => !hasPendingSignal(main));
+    process.kill(main, 'SIGHUP');
+    expect((await running.waitForExit()).stdout.match(/term|hup/g)).toEqual(['term', 'hup']);
+  });
+
   it('kills the command and exits with code 70 if its watchdog child process is killed', async () => {
     const running = startLock('watchdog', STUBBORN);
     const pid = await pidOf(running);
     const main = running.process.pid;
-    const children = readFileSync(`/proc/${main}/task/${main}/children`, 'utf8').trim().split(' ');
-    process.kill(Number(children.find((child) => Number(child) !== pid)), 'SIGKILL');
+    process.kill(Number(childrenOf(Number(main)).find(runs(process.execPath))), 'SIGKILL');
     await until('the lock to be released', () => !isLocked('watchdog'));
     expect(isAlive(pid)).toBe(false);
     expect(await running.waitForExit()).toMatchObject({

@@ -73,6 +73,13 @@ export class Job {
     for (const target of new Set(this.pids().map(targetOf))) sendSignal(target, signal);
   }
 
+  /** Signals the processes that have left our control group, as with `systemd-run --scope`. */
+  signalOtherControlGroups(signal: NodeJS.Signals): void {
+    const own = readProc('self/cgroup');
+    for (const pid of this.pids())
+      if (own === '' || readProc(`${Math.abs(pid)}/cgroup`) !== own) sendSignal(pid, signal);
+  }
+
   /** Kills the job. This includes children in other sessions, such as those of `su`, which can't relay SIGKILL. */
   kill(): void {
     const killed = new Set<number>();

@@ -10,6 +10,7 @@ import type { Lock } from '../../../locks/redlock/lock.ts';
 import { forwardSignals, onSignals } from '../../terminal/signal.ts';
 import { startCommand } from '../../terminal/start-command.ts';
 import { currentSessionId, Job, jobEnvironment } from './job.ts';
+import { SignalWitness } from './signal-witness.ts';
 import { selfCommandLine, type Watchdog } from './watchdog.ts';
 import { callAfter } from './watchdog-process.ts';
 
@@ -104,13 +105,20 @@ async function runJob(commandLine: readonly string[], supervision: SupervisionOp
   const job = new Job({ id, pid, session: detached ? pid : currentSessionId() });
   watchdog.send({ kind: 'job', identity: job.identity });
   void watchdog.exited.then((outcome) => outcome === 'died' && job.kill());
-  const stopForwarding = forwardSignals(child, (signal) => job.signal(signal), !detached);
+  // Started after the command, so that a stop that finds the witness has found the command too.
+  const witness = new SignalWitness();
+  const forward = (signal: NodeJS.Signals) =>
+    witness.whenKnown(signal, (hasReachedUnit) =>
+      hasReachedUnit ? job.signalOtherControlGroups(signal) : job.signal(signal),
+    );
+  const stopForwarding = forwardSignals(child, forward, !detached);
   const code = await exited;
   if (!leavesBackgroundRunning) {
     const timer = setTimeout(() => onBackgroundProcesses(job.pids()), REPORT_BACKGROUND_AFTER_MS);
     await job.waitForExit();
     clearTimeout(timer);
   }
+  witness.close();
   stopForwarding();
   stopUserSignals();
   return code;
