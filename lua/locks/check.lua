@@ -7,10 +7,12 @@
 --              check the hash slots that it knows. Otherwise these words, with `-` for an empty one: `checked`; how scripts
 --              can detect a restart (witness, id, both or none); the server's ID; `since`; 1 if a grace period has just
 --              begun, or else 0; the time left in it; the node and its term; the eviction policy; the cluster's epoch; the
---              reason (check/reasons.lua), for the transcripts; and a different setup that another client is using
+--              reason (check/reasons.lua), for the transcripts; a different setup that another client is using; and the
+--              server's traits (check/traits.lua)
 --- @include "part/head"
 --- @include "check/client"
 --- @include "check/server"
+--- @include "check/traits"
 --- @include "check/record"
 --- @include "check/older-versions"
 --- @include "check/change"
@@ -26,7 +28,7 @@ if client.skips_grace then
   date_for_older_versions(server, record, client)
   save(record)
   server.has_witness = server.needs_witness and write_witness(KEYS[2]) or server.has_witness
-  return tagged('checked ' .. signs_of(server) .. ' - - 0 0 - - - - -')
+  return tagged('checked ' .. signs_of(server) .. ' - - 0 0 - - - - - -')
 end
 
 if needs_facts(server, record, client) then
@@ -38,7 +40,7 @@ read_cluster(server)
 server.change = change_of(server, record, client)
 local grace = plan_grace(server, record, client)
 if client.is_sweep and not grace.is_lengthened and not server.change then
-  return tagged('checked - - - 0 0 - - - - -')
+  return tagged('checked - - - 0 0 - - - - - -')
 elseif needs_slots(server, client, grace) then
   return tagged('needs-slots')
 end
@@ -63,4 +65,5 @@ return tagged(table.concat({
   info_field(server.cluster, 'cluster_current_epoch') or '-',
   grace.reason or '-',
   other_setup or '-',
+  client.is_first and traits_of(server) or '-',
 }, ' '))

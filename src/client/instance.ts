@@ -180,6 +180,17 @@ export interface Instance {
    */
   readonly weakness?: ClientWeakness;
   /**
+   * Set for a Sentinel client. `stays` means that it remains on a replaced master until that closes the connection.
+   * @internal
+   */
+  readonly sentinel?: 'follows' | 'stays';
+  /**
+   * Returns the host of the server, or of one of its nodes or sentinels, if the client reveals it. A Unix socket is on
+   * `localhost`. It only decides whether to print a warning.
+   * @internal
+   */
+  host?(): string | undefined;
+  /**
    * The result of the last check of each restart record, by any Redlock on this client. A new Redlock needs it to tell
    * a server that has lost its data from a new one.
    * @internal

@@ -43,6 +43,7 @@ export function upstashInstance(client: UpstashClient, name: string): Instance {
   const { baseUrl = '' } = requesterOf(client);
   return {
     name: URL.canParse(baseUrl) ? new URL(baseUrl).host : name,
+    host: () => (URL.canParse(baseUrl) ? new URL(baseUrl).hostname : undefined),
     evaluate: createEvaluate(upstashTransport(client)),
     // On Cloudflare Workers, this is all that one call remembers of the previous ones.
     lastSeenRestartRecords: new Map(),

@@ -15,3 +15,8 @@ export function readHostName(): string {
   const state = globals.Deno?.permissions.querySync({ name: 'sys', kind: 'hostname' }).state ?? 'granted';
   return state === 'granted' ? hostname() : 'deno';
 }
+
+/** Whether an environment variable can be read. Deno would otherwise prompt for permission, or throw. */
+export function mayReadVariable(variable: string): boolean {
+  return (globals.Deno?.permissions.querySync({ name: 'env', variable }).state ?? 'granted') === 'granted';
+}

@@ -81,3 +81,8 @@ function throwMalformedUrl(text: string): never {
 function stripCredentials(text: string): string {
   return text.replace(/\/\/.*@/s, '//').replace(/[?#].*$/s, '');
 }
+
+/** Returns the server's host. A Unix socket is on `localhost`. */
+export function hostOf({ address }: ServerUrl): string {
+  return 'host' in address ? address.host : 'localhost';
+}

@@ -37,7 +37,15 @@ export function addLockCommand(program: Command): void {
       '--leave-background',
       'release the lock as soon as the command exits, and leave its background processes running',
     )
-    .option('-q, --quiet', 'hide the messages that say what tidelock is waiting for');
+    .option(
+      '--quarantine-new-servers',
+      'give an empty server a grace period, as the option quarantineNewServers does; use it if your Redis has no persistence',
+    )
+    .option('--no-quarantine-new-servers', 'accept that risk, and hide the warning about it')
+    .option(
+      '-q, --quiet',
+      'hide the messages that say what tidelock is waiting for; with --no-wait, print nothing if someone else holds the lock',
+    );
   program.addCommand(command);
   addServerOptions(command)
     .addHelpText(
@@ -55,7 +63,7 @@ Examples:
   npx tidelock lock migrate --url redis://127.0.0.1:6379 -- npm run migrate
 
   # Skip a cron job if it is already running
-  npx tidelock lock backup --no-wait -- ./backup.sh
+  npx tidelock lock backup --no-wait --quiet -- ./backup.sh
 
   # Find the master through Sentinel
   npx tidelock lock backup --url redis+sentinel://s1:26379,s2:26379/mymaster -- ./backup.sh`,

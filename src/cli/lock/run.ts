@@ -21,6 +21,7 @@ interface RunOptions extends ServerOptions {
   readonly maxHold?: number;
   readonly label?: string;
   readonly leaveBackground?: boolean;
+  readonly quarantineNewServers?: boolean;
   readonly quiet?: boolean;
 }
 
@@ -33,13 +34,22 @@ export async function runLocked(
   commandLine: readonly string[],
   options: RunOptions,
 ): Promise<void> {
-  const { prefix, ttl, maxHold, label } = options;
+  const { prefix, ttl, maxHold, label, quarantineNewServers, quiet, wait } = options;
   if (maxHold !== undefined) checkInteger('maxHoldMs', maxHold, MIN_TTL_MS, MAX_DURATION_MS);
   const servers = createLockServers(options);
   const locks = new QuorumLocks(
     servers.map(({ instance }) => instance),
-    { prefix, ...(label !== undefined && { label }), ...(ttl !== undefined && { ttlMs: ttl }) },
+    {
+      prefix,
+      ...(label !== undefined && { label }),
+      ...(ttl !== undefined && { ttlMs: ttl }),
+      ...(quarantineNewServers !== undefined && { quarantineNewServers }),
+    },
+    { api: 'command' },
   );
+  // cron mails any output, so a run that is skipped must not even print a warning.
+  const skipsSilently = quiet === true && (wait === false || wait === 0);
+  const printWarnings = skipsSilently ? holdBackWarnings() : undefined;
   // Handle the signals from the start, because the kernel doesn't deliver unhandled ones to process 1.
   const interruption = new AbortController();
   const { signal } = interruption;
@@ -49,6 +59,7 @@ export async function runLocked(
   try {
     watchdog = await Watchdog.start();
     lock = await acquire(locks, name, { ...options, signal });
+    printWarnings?.();
     signal.throwIfAborted();
     process.exitCode = await supervise(commandLine, {
       lock,
@@ -62,7 +73,11 @@ export async function runLocked(
     if (signal.aborted && error === signal.reason) {
       process.exitCode = exitCodeOf(signal.reason);
       raiseAtExit(signal.reason);
-    } else await reportFailure(error, locks, name);
+    } else if (skipsSilently && isContention(error)) process.exitCode = EXIT_CODES.held;
+    else {
+      printWarnings?.();
+      await reportFailure(error, locks, name);
+    }
   } finally {
     await watchdog?.finish();
     await lock?.release();
@@ -91,13 +106,29 @@ async function acquire(
       try {
         return await locks.acquire(name, options);
       } catch (error) {
-        if (hasLimit || !(error instanceof LockUnavailable && error.isContention)) throw error;
+        if (hasLimit || !isContention(error)) throw error;
       }
     }
   } finally {
     isWaiting = false;
     clearTimeout(timer);
   }
+}
+
+function isContention(error: unknown): error is LockUnavailable & { readonly isContention: true } {
+  return error instanceof LockUnavailable && error.isContention;
+}
+
+/** Keeps Node from printing process warnings until the returned function is called. */
+function holdBackWarnings(): () => void {
+  const printers = process.listeners('warning');
+  const warnings: Error[] = [];
+  process.removeAllListeners('warning').on('warning', (warning) => warnings.push(warning));
+  return () => {
+    process.removeAllListeners('warning');
+    for (const printer of printers) process.on('warning', printer);
+    for (const warning of warnings.splice(0)) process.emit('warning', warning);
+  };
 }
 
 /** Returns the end of a sentence about a lock that can't be acquired. */
@@ -116,7 +147,7 @@ function reportBackground(pids: readonly number[], { quiet }: RunOptions): void 
 }
 
 async function reportFailure(error: unknown, locks: QuorumLocks, name: string): Promise<void> {
-  const isHeld = error instanceof LockUnavailable && error.isContention;
+  const isHeld = isContention(error);
   const holder = isHeld ? await inspect(locks, name).catch(() => undefined) : undefined;
   reportFatalError(
     isHeld && holder !== undefined ? `${error.message}; it is held by ${describeHolder(holder)}` : error,

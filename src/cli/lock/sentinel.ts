@@ -4,7 +4,7 @@ import { ErrorReply } from '../../base/reply.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import type { Master } from '../../client/former-master.ts';
 import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
-import { parseServerUrl, type ServerUrl } from '../data/server-url.ts';
+import { hostOf, parseServerUrl, type ServerUrl } from '../data/server-url.ts';
 import { tryDecodeUri } from '../terminal/redaction.ts';
 
 export interface SentinelGroup {
@@ -54,6 +54,11 @@ export class Sentinels {
     this.#sentinels = sentinels;
     this.#master = master;
     this.#tls = tls;
+  }
+
+  /** The host of the sentinel that answered last. */
+  get host(): string {
+    return hostOf(this.#sentinels[0]!);
   }
 
   /**

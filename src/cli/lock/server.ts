@@ -10,7 +10,7 @@ import type { Instance } from '../../client/instance.ts';
 import { rawTransport } from '../../client/transport/raw.ts';
 import { createEvaluate } from '../../client/transport/sender.ts';
 import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
-import { parseServerOption, type ServerUrl } from '../data/server-url.ts';
+import { hostOf, parseServerOption, type ServerUrl } from '../data/server-url.ts';
 import { parseSentinelUrl, Sentinels } from './sentinel.ts';
 
 export interface ServerOptions extends TlsOptions {
@@ -61,8 +61,10 @@ export class LockServer {
     );
     this.instance = {
       name: url.displayAddress,
+      host: () => sentinels?.host ?? hostOf(url),
       evaluate: createEvaluate(transport),
       ...(sentinels && {
+        sentinel: 'follows',
         evaluateOnFormerMaster: createEvaluateOnFormerMaster(
           this,
           transport,
@@ -182,10 +184,9 @@ export class LockServer {
    * original host.
    */
   #urlOf(node: string): ServerUrl {
-    const { address, displayAddress } = this.#url;
-    if (node === displayAddress) return this.#url;
+    if (node === this.#url.displayAddress) return this.#url;
     const at = node.lastIndexOf(':');
-    const host = node.slice(0, at) || ('host' in address ? address.host : 'localhost');
+    const host = node.slice(0, at) || hostOf(this.#url);
     return { ...this.#url, displayAddress: node, address: { host, port: Number(node.slice(at + 1)) } };
   }
 }

@@ -24,7 +24,12 @@ export interface EvalClient {
 
 /** The additional members of a real ioredis client. */
 type IoredisClient = EvalClient &
-  SingleClient & { readonly isCluster?: boolean; readonly options?: IoredisOptions };
+  SingleClient & {
+    readonly isCluster?: boolean;
+    readonly options?: IoredisOptions;
+    /** A cluster's clients for its nodes. */
+    nodes?(): readonly IoredisClient[];
+  };
 
 interface IoredisOptions {
   readonly host?: string;
@@ -33,6 +38,7 @@ interface IoredisOptions {
   readonly name?: string | null;
   readonly sentinels?: readonly SentinelAddress[] | null;
   readonly enableTLSForSentinelMode?: boolean;
+  readonly failoverDetector?: boolean;
   readonly Connector?: unknown;
   readonly enableOfflineQueue?: boolean;
   readonly commandTimeout?: number;
@@ -56,8 +62,10 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
     isCluster: client.isCluster === true,
     maxQueueMs: () => maxQueueMsOf(watched.options),
     isClosed: () => isClosed(watched),
+    host: () => findHost(watched.nodes?.()[0] ?? watched),
     ...(client.isCluster === true ? clusterMethodsOf(client) : singleServerMethodsOf(client, address)),
     ...(sentinelGroupOf(watched) !== undefined && {
+      sentinel: watched.options?.failoverDetector ? 'follows' : 'stays',
       evaluateOnFormerMaster: createEvaluateOnFormerMaster(
         watchOf(client),
         ioredisTransport(client),
@@ -65,6 +73,13 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
       ),
     }),
   };
+}
+
+function findHost({ options = {} }: IoredisClient): string | undefined {
+  const { Connector, sentinels, path, host } = options;
+  if (typeof Connector === 'function') return undefined;
+  if (sentinels?.[0] !== undefined) return sentinels[0].host ?? 'localhost';
+  return typeof path === 'string' ? 'localhost' : host;
 }
 
 function findMaster(client: IoredisClient): Master | undefined {

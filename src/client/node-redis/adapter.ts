@@ -64,7 +64,8 @@ interface NodeRedisSocket {
   readonly path?: string;
 }
 
-type Cluster = NodeRedisClient & ClientCluster;
+type Cluster = NodeRedisClient & ClientCluster & { readonly masters?: readonly NodeRedisSocket[] };
+type SentinelClient = NodeRedisClient & { getMasterNode?(): NodeRedisSocket | undefined };
 
 const DEFAULT_PORT = 6379;
 /** The command timeout that version 6 applies unless the user sets one. */
@@ -128,6 +129,7 @@ function plainInstance(client: PlainClient, name: string, unwritten: UnwrittenRe
     : withdrawableTransport(client, unwritten);
   return {
     name: addressOf(client) ?? name,
+    host: () => findHost(client),
     evaluate: createEvaluate(transport),
     evaluateOnDisk: evaluateOnDiskOf(client, transport, send),
     ...createServerQueries(createSend(client, send)),
@@ -186,7 +188,14 @@ function sentinelInstance(sentinel: NodeRedisClient, name: string, unwritten: Un
       open: (signal: AbortSignal) => openProbeConnection(client, signal),
     })),
   );
-  return { name, evaluate, evaluateOnFormerMaster, ...borrowingMethodsOf(sentinel, transport) };
+  return {
+    name,
+    sentinel: 'follows',
+    host: () => (sentinel as SentinelClient).getMasterNode?.()?.host,
+    evaluate,
+    evaluateOnFormerMaster,
+    ...borrowingMethodsOf(sentinel, transport),
+  };
 }
 
 function clusterInstance(cluster: Cluster, name: string, unwritten: UnwrittenRequests): Instance {
@@ -196,6 +205,7 @@ function clusterInstance(cluster: Cluster, name: string, unwritten: UnwrittenReq
   return {
     name,
     isCluster: true,
+    host: () => cluster.masters?.[0]?.host,
     evaluate: createEvaluate(transport),
     ...subscriptionMethodsOf(watchOf(cluster), clusterSubscriptionSource(cluster, nameOf)),
   };
@@ -279,6 +289,10 @@ function channelPrefixerOf(transport: Transport): (channel: string) => Promise<s
 /** Recognises the result of `legacy()`, which has upper-case command methods but isn't an event emitter. */
 function isLegacyCallbackApi(client: object): boolean {
   return hasMethod(client, 'EVALSHA') && !hasMethod(client, 'on') && !hasMethod(client, 'withCommandOptions');
+}
+
+function findHost(client: PlainClient): string | undefined {
+  return client.options?.socket?.path === undefined ? addressOf(client)?.replace(/:\d+$/, '') : 'localhost';
 }
 
 function addressOf({ options }: PlainClient): string | undefined {

@@ -96,6 +96,7 @@ export class PlainQuorum {
         ...options,
       },
       {
+        api: 'drop-in',
         failsFast: false,
         keyPrefix: this.#keyPrefix,
         scripts: withUrgentReleases(loadScripts()),

@@ -43,6 +43,35 @@ it('tidelock lock prints who holds the lock, gives the command its fencing token
   expect([code, Number(stdout) > held.token, await locks.inspect('job')]).toEqual([7, true, undefined]);
 });
 
+it('prints nothing for a run that --no-wait --quiet skips, but still warns if it runs, and reports an outage', async () => {
+  const evicting = new Engine({ config: { maxmemory: '100mb', 'maxmemory-policy': 'allkeys-lru' } });
+  onTestFinished(() => evicting.close());
+  const address = (await evicting.listen()).url;
+  const run = (target: string) => cli.run(['lock', 'job', '--url', target, '-n', '-q', ...node('')]);
+  const held = await new Redlock([evicting], { restart: 'nothing' }).acquire('job', 300_000);
+  expect(await run(address)).toEqual({ code: 75, stdout: '', stderr: '' });
+  await held.release();
+  expect(await run(address)).toMatchObject({ code: 0, stderr: expect.stringContaining('TIDELOCK_EVICTION') });
+  expect(await run(`redis://127.0.0.1:${await freePort()}`)).toMatchObject({
+    code: 69,
+    stderr: expect.stringContaining('127.0.0.1'),
+  });
+});
+
+it.each([
+  [['--quarantine-new-servers'], 69, 'grace period'],
+  [['--no-quarantine-new-servers'], 0, /^$/],
+  [[], 0, /^$/],
+])(
+  'with the flags %j, a run on a server that has just started exits with %i',
+  async (flags, code, stderr) => {
+    const empty = new Engine({ clock: 'manual' });
+    onTestFinished(() => empty.close());
+    const args = ['lock', 'job', '--url', (await empty.listen()).url, '-n', ...flags, ...node('')];
+    expect(await cli.run(args)).toMatchObject({ code, stderr: expect.stringMatching(stderr) });
+  },
+);
+
 it('passes SIGTERM on, and keeps the lock until the command has exited', async () => {
   const code = `process.on('SIGTERM', () => console.log('stopping')).on('SIGUSR2', () => process.exit(3)); ${FOREVER}`;
   const running = cli.start(lock('--label', 'deploy', ...node(code)));

@@ -243,7 +243,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
     protectTokens(server, now, true);
     if (isUnused)
       Object.assign(record, { since: sinceNoticed(server, now, knowledge), mark: record.mark ?? '-' });
-    return ['checked', remember(server, now, false), '-', '-', 0, 0, '-', '-', '-', '-', '-'];
+    return ['checked', remember(server, now, false), '-', '-', 0, 0, '-', '-', '-', '-', '-', '-'];
   }
   const maySkipGrace =
     client.restart === 'record' && (Boolean(record.synced) || (now.needsWitness && now.seen?.hasAof));
@@ -278,7 +278,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
     !isEnded && (why !== undefined || wasWaiting) && sinceMs + graceMs > Math.max(nowMs, record.until ?? 0);
   if (isSweep && !isLengthened && change === 'none') {
     server.record = stored;
-    return ['checked', '-', '-', '-', 0, 0, '-', '-', '-', '-', '-'];
+    return ['checked', '-', '-', '-', 0, 0, '-', '-', '-', '-', '-', '-'];
   }
   const knowsTerm = knowledge.nodes.some(
     ({ node, id, secondId }) => node === now.node && `${id}/${secondId}` === now.term,
@@ -328,6 +328,8 @@ export function check(server: Server, knowledge: Knowledge): Reply {
     if (!isSweep) delete key.expiresAtMs;
     else if (isMissing || (key.expiresAtMs ?? 0) > nowMs) key.expiresAtMs = neededUntilMs + graceMs;
   const policy = knowledge.isFirstCheck ? now.seen?.evictionPolicy : undefined;
+  // The specification's hosts don't count their replicas. checklist.slow.test.ts covers those traits on real servers.
+  const traits = now.seen === undefined ? 'no-info' : !now.seen.hasAof && 'no-aof';
   const leftMs = Math.max(0, (record.until ?? 0) - nowMs);
   const hasBegun = Number(leftMs > 0 && (change !== 'none' || !wasWaiting));
   const epoch = host.cluster?.epoch ?? '-';
@@ -343,6 +345,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
     epoch,
     reason?.name ?? '-',
     otherSetup ?? '-',
+    (knowledge.isFirstCheck && traits) || '-',
   ];
 }
 

@@ -16,6 +16,7 @@ export function guardInstance(instance: Instance): Instance {
     name,
     isCluster: isCluster === true,
     ...(weakness && { weakness }),
+    ...(instance.sentinel && { sentinel: instance.sentinel }),
     ...(lastSeenRestartRecords && { lastSeenRestartRecords }),
     evaluate: (script, keys, args, signal) => instance.evaluate(script, keys, args, signal),
     ...(evaluateOnDisk && { evaluateOnDisk: evaluateOnDisk.bind(instance) }),
@@ -39,6 +40,7 @@ export function guardInstance(instance: Instance): Instance {
     },
     isClosed: () => tryOrUndefined(() => instance.isClosed?.()) === true,
     isReconnecting: () => tryOrUndefined(() => instance.isReconnecting?.()) === true,
+    host: () => tryOrUndefined(() => instance.host?.()),
     maxQueueMs: () => tryOrUndefined(() => instance.maxQueueMs?.()),
     lastFailedProbeAtMs: () =>
       tryOrUndefined(() => instance.lastFailedProbeAtMs?.()) ?? Number.POSITIVE_INFINITY,

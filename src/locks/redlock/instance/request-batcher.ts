@@ -25,6 +25,7 @@ import type { Scripts } from '../core/script.ts';
 import { parseVote } from '../core/vote.ts';
 import { EndOfTickQueue } from '../scheduling/end-of-tick-queue.ts';
 import { Backlog, type BacklogEntry } from './backlog.ts';
+import { type Checklist, warnOfUnsafeSetup } from './checklist.ts';
 import { guardInstance } from './guarded-instance.ts';
 import { DEFAULT_LIMITS, type Limits } from './limit.ts';
 import { nameMissingPermission } from './permission.ts';
@@ -60,6 +61,7 @@ export interface BatcherOptions extends ProbeListeners, HealthOptions {
   readonly restartPolicy: RestartPolicy;
   /** See setup.ts. */
   readonly setup: string;
+  readonly checklist?: Checklist | undefined;
   /** Called with the instance's index after its client has reconnected. */
   readonly onReconnect?: (instance: number) => void;
   /** Called when a record is found to be in its grace period. */
@@ -134,6 +136,8 @@ export class RequestBatcher {
   /** Whether the last batch had several requests, in which case more are expected. */
   #expectsBatch = false;
   #lastTag = 0;
+  /** Cleared by the first check, because later ones don't return the server's traits. */
+  #checklist: Checklist | undefined;
   readonly #backlog: Backlog;
   /** Whether the instance replies asynchronously, as remote servers do. */
   #repliesAsynchronously = false;
@@ -151,6 +155,7 @@ export class RequestBatcher {
     const instance = guardInstance(unguarded);
     this.instance = instance;
     this.#options = options;
+    this.#checklist = options.checklist;
     this.#instanceIndex = options.instanceIndex ?? 0;
     const { scripts, restartPolicy, world, layout, limits = DEFAULT_LIMITS } = options;
     this.health = new ServerHealth(instance, options);
@@ -263,12 +268,16 @@ export class RequestBatcher {
   }
 
   #onChecked(record: string, result: CheckResult): void {
-    const { evictionPolicy, availableDetections, id, graceLeftMs, otherSetup } = result;
+    const { evictionPolicy, availableDetections, id, graceLeftMs, otherSetup, traits } = result;
     if (otherSetup !== '') warnIfSetupsConflict(this.#options.prefix, this.#options.setup, otherSetup);
     warnIfClientIsWeak(this.instance, this.#options.restartPolicy);
     if (evictionPolicy !== '') warnOfEviction(this.instance.name, evictionPolicy);
-    if (availableDetections === 'none' && this.#options.restartPolicy.mode === 'record')
-      warnOfUnknownServer(this.instance.name, id !== '');
+    const isUnknown = availableDetections === 'none' && this.#options.restartPolicy.mode === 'record';
+    if (isUnknown) warnOfUnknownServer(this.instance.name, id !== '');
+    const { instance, isSharded } = this;
+    if (this.#checklist !== undefined)
+      warnOfUnsafeSetup({ instance, traits, isSharded, isUnknown }, this.#checklist);
+    this.#checklist = undefined;
     if (graceLeftMs > 0) this.#options.onGracePeriod?.(record, graceLeftMs);
   }
 

@@ -20,7 +20,7 @@ export function warnOfUnknownServer(instance: string, hasId: boolean): void {
   warnOnce(
     'TIDELOCK_UNKNOWN_SERVER',
     `Scripts on Redis at ${instance} can't identify the server, so tidelock can only notice a restart ${when}. ` +
-      'After data loss, two clients may hold the same lock. If an ACL forbids INFO and OBJECT, allow one of them. ' +
+      'After data loss, two clients may hold the same lock. If an ACL forbids INFO, allow it with +info. ' +
       "Some servers, such as Kvrocks, have no run ID at all. If yours never loses a write, set restart: 'disk'.",
   );
 }

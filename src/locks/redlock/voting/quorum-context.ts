@@ -11,6 +11,7 @@ import { FAILOVER_OVERLAP_MS, type RestartPolicy, restartPolicyOf } from '../cor
 import { loadScripts, type Scripts } from '../core/script.ts';
 import type { Verdict } from '../error.ts';
 import { TokenHints } from '../fence/token-hint.ts';
+import { type Api, createChecklist } from '../instance/checklist.ts';
 import { DEFAULT_LIMITS, type Limits } from '../instance/limit.ts';
 import { type BatcherOptions, RequestBatcher } from '../instance/request-batcher.ts';
 import { RequestMerger } from '../instance/request-merger.ts';
@@ -42,6 +43,11 @@ export interface Safeguards extends RoundSafeguards {
   readonly slots?: readonly number[];
   /** The clients' own key prefix. It decides the hash slot of a key without a hash tag, which only the drop-in has. */
   readonly keyPrefix?: string;
+  /**
+   * The API whose options the warnings name.
+   * @internal
+   */
+  readonly api?: Api;
 }
 
 /** Each scan of `inspect` names a thousand keys, so other requests shouldn't have to queue behind more than a few. */
@@ -90,9 +96,8 @@ export function buildContext(
   const safeguards = safeguardsOf(settings, without);
   const isAlone = instances.length === 1;
   const restartPolicy = restartPolicyOf(settings, { ...safeguards, isAlone });
-  const endOfTick = new EndOfTickQueue();
+  const [endOfTick, merger] = [new EndOfTickQueue(), new RequestMerger()];
   const sharedTimer = new SharedTimer(settings.world);
-  const merger = new RequestMerger();
   const endOfTurn = new EndOfTickQueue((callback) => settings.world.defer(callback));
   const { spareAfterMs } = settings;
   const prefixOptions = prefixOptionsOf(settings, forBatchers.layout, restartPolicy);
@@ -109,6 +114,7 @@ export function buildContext(
       keyPrefix: safeguards.keyPrefix,
       restartPolicy,
       setup: String(settings.protectedTtlMs),
+      checklist: createChecklist(options, isAlone, safeguards.api),
       ...forBatchers,
       callPrefixes: instance.isCluster === true ? clusterCallPrefixes : callPrefixes,
       prefix: settings.prefix,
