@@ -32,8 +32,8 @@ for i = 1, is_usual and requests or 0 do
   if last then
     local shown = ARGV[arg + 2]
     local token = tonumber(shown)
-    if token <= last or token <= floor then
-      token = math.max(last, floor) + 1
+    if token <= high or token <= last or token <= floor then
+      token = math.max(high, last, floor) + 1
       shown = string.format('%.0f', token)
     end
     if redis.call('SET', lock, ARGV[arg] .. '|' .. shown, 'NX', 'PX', ARGV[arg + 1]) then

@@ -67,7 +67,9 @@ local function release(first, last, value, mode, revoked_ms)
     if type(holder) ~= 'table' then
       local token = token_of(holder, value)
       was_held = token and redis.call('DEL', KEYS[i])
-      is_free = token and not (notifies and hand_over(KEYS[i], KEYS[i + 3], token, granter(KEYS[i], KEYS[i + 1])))
+      -- A reservation hasn't brought the counter up to date, so its successor has to ask for a token.
+      local grant_to = token ~= 0 and granter(KEYS[i], KEYS[i + 1])
+      is_free = token and not (notifies and hand_over(KEYS[i], KEYS[i + 3], token, grant_to))
       if token == 0 and not notifies then
         wake_first_writer(KEYS[i], KEYS[i + 3])
       end

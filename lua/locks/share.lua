@@ -36,7 +36,7 @@ local function closed(lock, value, is_copy)
 end
 
 local function share(first, last, value, ttl_ms, hint, fixed)
-  local token, counters, held_ms, by, writer = hint, {}, nil, nil, nil
+  local token, counters, held_ms, by, writer = math.max(hint, high), {}, nil, nil, nil
   for i = first, last, 3 do
     local counter = redis.pcall('GET', KEYS[i + 1])
     if type(counter) == 'table' then

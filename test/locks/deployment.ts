@@ -3,7 +3,7 @@
  * each client is a `Redlock`, and each has its own clock, which follows one manual true time.
  *
  * Every grant is checked against the two safety properties: no other client holds the lock, and its fencing token is
- * the largest so far. Readers are only compared with writers.
+ * the largest so far for its name. Readers are only compared with writers.
  *
  * This file and those three tests use only the public API, so you can copy them into your own project.
  */
@@ -24,7 +24,7 @@ import {
   type RedlockOptions,
 } from 'tidelock/redlock';
 
-const RESOURCE = 'orders';
+const DEFAULT_NAME = 'orders';
 /** A realistic date, because fencing tokens continue from the clock after a data loss. */
 const START = new Date('2027-06-01');
 /** Clients 0 and 1 take turns. The rival tries to get the lock while one of them still relies on it. */
@@ -88,8 +88,7 @@ export class Deployment {
   longestTtlMs = 0;
   /** Called after each grant that has passed the checks. */
   onGrant = () => {};
-  #lastToken = 0;
-  #lastWriterToken = 0;
+  readonly #lastTokens = new Map<string, { any: number; writer: number }>();
   #stepCount = 0;
   #failure: unknown;
 
@@ -156,8 +155,11 @@ export class Deployment {
   }
 
   /** Liveness: the client gets the lock within this time. It then releases it. */
-  async expectGrant(client: Client, withinMs: number): Promise<void> {
-    const finished = Promise.race([client.acquire({ waitMs: 2 * withinMs }), this.time.sleep(withinMs)]);
+  async expectGrant(client: Client, withinMs: number, name = DEFAULT_NAME): Promise<void> {
+    const finished = Promise.race([
+      client.acquire({ waitMs: 2 * withinMs }, name),
+      this.time.sleep(withinMs),
+    ]);
     await this.time.advanceUntil(finished);
     await this.pass(0);
     assert(client.isHolding, `no grant within ${withinMs} ms`);
@@ -166,14 +168,14 @@ export class Deployment {
   }
 
   checkGrant(client: Client, { token }: Lock): void {
-    const holders = this.clients.filter((other) => other === client || other.isHolding);
-    assert(holders.length === 1 || holders.every(({ isReader }) => isReader), 'two clients hold the lock');
-    assert(
-      token > (client.isReader ? this.#lastWriterToken : this.#lastToken),
-      'a fencing token does not increase',
+    const { name, isReader } = client;
+    const holders = this.clients.filter(
+      (other) => other === client || (other.isHolding && other.name === name),
     );
-    this.#lastToken = Math.max(this.#lastToken, token);
-    if (!client.isReader) this.#lastWriterToken = token;
+    assert(holders.length === 1 || holders.every((holder) => holder.isReader), 'two clients hold the lock');
+    const last = this.#lastTokens.get(name) ?? { any: 0, writer: 0 };
+    assert(token > (isReader ? last.writer : last.any), 'a fencing token does not increase');
+    this.#lastTokens.set(name, { any: Math.max(last.any, token), writer: isReader ? last.writer : token });
     this.onGrant();
   }
 
@@ -192,6 +194,8 @@ export class Client {
   readonly cutLinks = new Set<number>();
   /** Whether its latest call was for a read lock. */
   isReader = false;
+  /** The lock name of its latest call. */
+  name = DEFAULT_NAME;
   readonly #rate: number;
   readonly #locks: Redlock;
   readonly #deployment: Deployment;
@@ -226,14 +230,18 @@ export class Client {
    * Does nothing while the client holds the lock, and cancels its previous call if that is still waiting. The promise
    * never rejects.
    */
-  async acquire(options: Pick<LockOptions, 'ttlMs' | 'waitMs' | 'renew' | 'shared'>): Promise<void> {
+  async acquire(
+    options: Pick<LockOptions, 'ttlMs' | 'waitMs' | 'renew' | 'shared'>,
+    name = DEFAULT_NAME,
+  ): Promise<void> {
     if (this.isHolding) return;
     this.release();
     this.isReader = options.shared === true;
+    this.name = name;
     this.#deployment.longestTtlMs = Math.max(this.#deployment.longestTtlMs, options.ttlMs ?? 0);
     const { signal } = (this.#waiting = new AbortController());
     try {
-      this.#lock = await this.#locks.acquire(RESOURCE, { ...options, signal });
+      this.#lock = await this.#locks.acquire(name, { ...options, signal });
       this.#deployment.checkGrant(this, this.#lock);
     } catch (error) {
       if (error !== signal.reason) this.#deployment.onError(error);

@@ -3,7 +3,8 @@
  * increase. This is Raft's rule for membership changes: a majority of the old list always overlaps one of the new list.
  *
  * The danger is an old and a new process that each reach other servers. So in every rollout, both ask for the lock across
- * a partition. `Deployment` checks the two safety properties at every grant.
+ * a partition. They also wait for each other, which gives a name its own token counter, and the old process then locks names
+ * that the new servers never see. `Deployment` checks the two safety properties at every grant.
  */
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -16,6 +17,20 @@ const TTL_MS = 5_000;
 
 /** The servers that only the old process can reach. The new one reaches only the others. */
 const partition = fc.subarray(SERVERS);
+
+/** The new process waits for the old one, which then keeps working by itself. */
+async function overlap(deployment: Deployment, contended: string, lockedAlone: readonly string[]) {
+  const [old, updated] = deployment.clients as [Client, Client];
+  for (const client of [old, updated]) {
+    void client.acquire({ ttlMs: TTL_MS, waitMs: 2_000 }, contended);
+    await deployment.pass(500);
+  }
+  for (const client of [old, updated]) {
+    client.release();
+    await deployment.pass(500);
+  }
+  for (const name of lockedAlone) await deployment.expectGrant(old, JOIN_MS, name);
+}
 
 async function contend(deployment: Deployment, oldSide: readonly number[], isOldFirst: boolean) {
   const [old, updated] = deployment.clients as [Client, Client];
@@ -36,10 +51,15 @@ async function contend(deployment: Deployment, oldSide: readonly number[], isOld
 }
 
 /** @param changes how many servers each deployment adds or removes */
-function locksAreCorrect(changes: number) {
+function locksAreCorrect(changes: number, names = ['orders', 'stock', 'report']) {
+  const lockName = fc.constantFrom(...names);
   const rollout = fc.record({
     toggled: fc.subarray(SERVERS, { minLength: changes, maxLength: changes }),
     contests: fc.array(fc.tuple(partition, fc.boolean()), { minLength: 1, maxLength: 3 }),
+    firstName: lockName,
+    contended: lockName,
+    lockedAlone: fc.array(lockName, { minLength: 3, maxLength: 6 }),
+    lastName: lockName,
   });
   const runs = fc.tuple(
     fc.subarray(SERVERS, { minLength: 1 }),
@@ -53,29 +73,43 @@ function locksAreCorrect(changes: number) {
       {},
     );
     await deployment.run([]);
-    for (const { toggled, contests } of rollouts) {
+    for (const { toggled, contests, firstName, contended, lockedAlone, lastName } of rollouts) {
       servers = SERVERS.filter((server) => servers.includes(server) !== toggled.includes(server));
       fc.pre(servers.length > 0);
       const updated = new Client(deployment, { servers });
       deployment.clients.push(updated);
-      await deployment.expectGrant(updated, JOIN_MS);
+      await deployment.expectGrant(updated, JOIN_MS, firstName);
       await deployment.pass(JOIN_MS);
       for (const contest of contests) await contend(deployment, ...contest);
+      await overlap(deployment, contended, lockedAlone);
       await deployment.time.advanceUntil(deployment.clients.shift()!.close());
       // The manual asks for one lock between deployments, which carries the last token over to the new list.
-      await deployment.expectGrant(updated, JOIN_MS);
+      await deployment.expectGrant(updated, JOIN_MS, lastName);
     }
   });
+}
+
+/** A move from server 0 to server 1. `carried` is the last name that `[0, 1]` locks, and `checked` the first that `[1]` does. */
+function move(carried: string, checked: string) {
+  const rest = { contests: [], contended: 'stock', lockedAlone: Array(5).fill(checked), lastName: carried };
+  const rollouts = [
+    { ...rest, toggled: [1], firstName: 'orders' },
+    { ...rest, toggled: [0], firstName: checked },
+  ];
+  return [[[0], rollouts]] as never;
 }
 
 const parameters = runParameters(10);
 
 it('a lock has one holder and increasing tokens if each deployment adds or removes one server', () =>
-  fc.assert(locksAreCorrect(1), parameters));
+  fc.assert(locksAreCorrect(1), {
+    ...parameters,
+    examples: [move('report', 'stock'), move('stock', 'report')],
+  }));
 
 it('the property fails if a deployment changes two servers', async () => {
   const { message } = await findCounterexample(
-    fc.assert(locksAreCorrect(2), { ...parameters, seed: FIXED_SEED, endOnFailure: true }),
+    fc.assert(locksAreCorrect(2, ['orders']), { ...parameters, seed: FIXED_SEED, endOnFailure: true }),
   );
   expect(message).toBe('two clients hold the lock');
 });

@@ -1,6 +1,8 @@
 -- Fencing counters (spec: counterOf, raiseCounters). Most resources have none, and take their tokens from the record's
 -- `high`, so that a released lock leaves nothing behind. A contended resource gets its own, because a hand-over needs the
 -- same token from all servers. So does one that is read, adopted or reclaimed, because later requests look at its last token.
+-- Only a hand-over continues from that counter alone. Every other grant also exceeds `high`, because the counter misses the
+-- tokens of clients that don't use this server, as while servers are being replaced.
 
 -- Returns the value that a counter stands for: a missing one counts as `high`, and none as less than `floor`.
 local function counter_value(stored)

@@ -68,7 +68,7 @@ end
 -- Grants the lock on all resources or none, with a token of at least `least`, and returns the answer (spec: acquire).
 -- A request that names a `replaced` value has waited or adopts, and creates the counters.
 local function grant(first, last, value, ttl_ms, least, replaced) -- tidelock: ignore unused-local
-  local refused, token, own = objection(first, last, value, least - 1, replaced)
+  local refused, token, own = objection(first, last, value, math.max(least - 1, high), replaced)
   if refused then
     return refused
   end

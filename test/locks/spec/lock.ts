@@ -102,11 +102,12 @@ function firstWriterOf(resources: readonly Resource[]): Reply {
  * request that waits or adopts, and so names a `replaced` value, leaves a counter behind.
  */
 export function acquire(server: Server, claim: Claim, replaced?: string): Reply {
-  const refused = refusal(server) ?? objection(server, claim, claim.token - 1, replaced);
+  const hint = Math.max(claim.token - 1, server.record.high ?? 0);
+  const refused = refusal(server) ?? objection(server, claim, hint, replaced);
   if (refused !== undefined) return refused;
   const [own = 0, ...others] = claim.resources.map((resource) => tokenOf(resource, claim.value));
   if (own > (server.record.floor ?? 0) && others.every((token) => token === own)) return ['granted', own];
-  const token = nextToken(server, claim.resources, claim.token, replaced !== undefined);
+  const token = nextToken(server, claim.resources, hint + 1, replaced !== undefined);
   for (const resource of claim.resources) store(server, resource, { ...claim, token });
   return ['granted', token];
 }
@@ -131,6 +132,7 @@ export function share(server: Server, claim: Claim, isCopy: boolean): Reply {
   }
   const counter = Math.max(
     claim.token - Number(!isCopy),
+    server.record.high ?? 0,
     ...resources.map((each) => counterOf(server, each)),
   );
   const writers = resources.flatMap(({ lock }) => (lock?.kind === 'exclusive' ? lock.expiresAtMs : []));
@@ -336,7 +338,7 @@ export function release(
     const writer = resource.queue?.waiters.find(({ client }) => !client.startsWith('*'));
     if (token === 0 && !notifies && writer !== undefined) publish(server, resource, writer.client, 'later');
     if (!wasHeld || !notifies || readersOf(server, resource).length > 0) continue;
-    const mayGrant = refusal(server) === undefined && server.client.sign !== 'record';
+    const mayGrant = token !== 0 && refusal(server) === undefined && server.client.sign !== 'record';
     const isHandedOver =
       token === undefined
         ? !mayReclaim && handOver(server, resource, { lastToken: 0, mayGrant: false })
