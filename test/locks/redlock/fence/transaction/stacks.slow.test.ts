@@ -288,6 +288,24 @@ describe.runIf(hasPostgres && isInstalled('prisma', 'mariadbd'))("the manual's s
       expect(await servers[dialect].select('SELECT * FROM ledger')).toEqual([{ amount: 10 }]);
     });
 
+    // TypeORM only commits such a statement while its ROLLBACK is in flight, so its result depends on timing.
+    if (name !== 'TypeORM')
+      it("doesn't commit a parallel branch's statement after the rollback, except where the manual warns of it", async () => {
+        const { query } = stack.glue;
+        let late: Promise<unknown> | undefined;
+        const work = (tx: unknown) => {
+          late = new Promise(setImmediate).then(() => query(WRITE, tx));
+          return Promise.all([late, Promise.reject(new RangeError('insufficient funds'))]);
+        };
+        await expect(
+          transactionFence(stack.glue).using(createLocks(), 'a', (entry) => entry.transaction(work)),
+        ).rejects.toThrow('insufficient funds');
+        await Promise.allSettled([late]);
+        expect(await servers[dialect].select('SELECT * FROM ledger')).toHaveLength(
+          name === 'Drizzle' ? 1 : 0,
+        );
+      });
+
     if (name === 'pg' || name === 'mysql2')
       testBlocking(
         () => servers[dialect],
