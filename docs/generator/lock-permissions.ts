@@ -6,7 +6,10 @@ const SCRIPTS = new URL('../../lua/locks/', import.meta.url);
 
 /** The permissions that locks can do without, each with the consequence. Some are for the client's own commands. */
 const OPTIONAL: readonly (readonly [permissions: string, without: string])[] = [
-  ['info', 'Every restart is treated as a failover.'],
+  [
+    'info',
+    "**Two clients can hold a lock**, because tidelock can [miss some restarts and failovers](grace-period.md#changes-of-master). It can't warn about eviction or persistence, and it treats every restart that it notices as a failover.",
+  ],
   [
     'object setrange',
     'Every script calls `INFO`, which is slower. Without `+info` too, restarts can go unnoticed.',
@@ -47,10 +50,14 @@ export function renderLockPermissions(): string {
   return joinBlocks([
     generatedNotice('lua/locks'),
     '# Redis permissions for locks',
-    'A restricted Redis user needs these permissions for all lock calls:',
+    'This user can run your application, its locks and `redisFence`, whose keys start with `fence:`. Replace `app:*` with your own keys:',
+    fence('', 'ACL SETUSER app on >secret ~app:* ~lock:* ~fence:* &lock:* +@all -@dangerous +info'),
+    '**Keep `+info`**, because `-@dangerous` removes it. With [`appendfsync always`](grace-period.md#restarts-with-appendfsync-always), add `+config|get`.',
+    '## The smallest set',
+    'A more restricted user needs these permissions for all lock calls:',
     fence('', `ACL SETUSER app on >secret ~lock:* &lock:* ${grants(required)}`),
     'Replace `lock:` with your `prefix`. For [the drop-in](../migration/redlock.md), use `tidelock:` or your `tidelockPrefix`, and also allow the names that you lock. Your client may need more for its own connection, such as `+ping` or `+quit`.',
-    'Locks work without the following permissions, but we recommend them:',
+    'Lock calls succeed without the following permissions, but you need `+info` to be safe, and we recommend the others:',
     fence('', `ACL SETUSER app ${grants(optional)}`),
     table(
       ['Permission', 'Without it'],

@@ -46,7 +46,7 @@ export function renderLockSetups(): string {
     generatedNotice('test/locks/redlock/setups/table.ts'),
     '# Supported lock setups',
     'These setups are tested on real servers. You can combine the values freely, except as listed below. The tests contain every *pair* of ' +
-      'values, and check that a lock has one holder, that locks are granted again [in time](locks-in-production.md#restarts-failovers-and-other-operations), that a writer among readers is served, and that ' +
+      'values, and check that a lock has one holder, that locks are granted again [in time](lock-runbook.md#restarts-failovers-and-other-operations), that a writer among readers is served, and that ' +
       'no lock is left behind. To run them in a clone of the repository, use `npm run soak -- lock-setups`.',
     table(
       ['', 'Tested'],
@@ -61,15 +61,16 @@ export function renderLockSetups(): string {
       'Why',
     ),
     '## Where two holders are possible',
+    'Each test has a single event. Beyond that, [one holder is only best effort](lock-safety.md) wherever a master can fail over.',
     'These options turn the protection against an event off:',
     alone(UNPROTECTED),
     'After these events, a process that has never used the server can get a held lock if it asks before any other process has reconnected. ' +
-      'See [restarts without data](locks-in-production.md#restarts-without-data).',
+      'See [restarts without data](../reference/grace-period.md#new-and-empty-servers).',
     alone(NEEDS_WITNESS),
     '## Where you must reconnect',
     "In these setups the connection stays on the old master, so lock calls fail with `READONLY` or a connection error. Your application's " +
       "other writes fail too. Reconnect the client, or restart the proxy. Until you do, a holder can't reclaim a lock that the failover has lost, " +
-      'so **a lock with a TTL above 10 s can get a second holder**. Set [`maxTtlMs`](locks-in-production.md#ttls-longer-than-10-seconds) to prevent that.',
+      'so **a lock with a TTL above 10 s can get a second holder**. Set [`maxTtlMs`](../reference/grace-period.md#long-ttls-and-maxttlms) to prevent that.',
     alone(STRANDED),
   ]);
 }

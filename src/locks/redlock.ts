@@ -48,8 +48,15 @@ const HOLD_OPTION_NAMES = ['ttlMs', 'label', 'maxHoldMs', 'signal'] as const;
  * It implements the Redlock algorithm, and adds fencing tokens, a grace period after restarts and failovers, and an
  * `AbortSignal` that tells the holder when its lock is lost.
  *
- * Your process can be paused between checking a lock and writing, so no lock alone can rule out a late write. Where
- * that matters, have the resource check the fencing token: see {@link transactionFence} and {@link redisFence}.
+ * What it guarantees depends on your Redis:
+ *
+ * - **One server that no other replaces, or a majority of independent ones:** one holder, also through crashes and restarts,
+ *   given an AOF or `quarantineNewServers`. This assumes that Redis evicts no keys, that clocks don't jump, and that no holder
+ *   is paused beyond its TTL. The manual's "Safety guarantees" lists the rest.
+ * - **A master that can fail over**, as with Sentinel, a cluster and most managed services: best effort. New locks pause and
+ *   holders reclaim theirs, which has held for single failovers on setups that follow the manual's runbook.
+ * - **Either, with {@link transactionFence}:** your data stays correct, whoever holds the lock. For data in Redis, see
+ *   {@link redisFence}.
  *
  * @example
  * ```ts
@@ -350,7 +357,8 @@ export class Redlock {
 
   /**
    * Reports who holds a lock. Use it for dashboards and debugging, not to decide whether to work: the holder can change
-   * at any moment.
+   * at any moment. Without `slot`, and if no mutex has the name, it looks for up to a thousand permits, in one request of
+   * about 30 kB.
    *
    * @returns The holder, or `undefined` if the lock is free. For a semaphore, `holders` lists everyone who has a permit.
    * @throws {@link LockUnavailable} if Redis is down, or if it is in its grace period and can't tell whether the lock
@@ -371,7 +379,8 @@ export class Redlock {
    * Takes a lock away from the holder with the given fencing token. Any other holder is left alone.
    *
    * If the holder uses its signal, that aborts within about two seconds. Until the holder notices, it may keep working
-   * alongside the next one.
+   * alongside the next one. A process with more than 16 idle locks only watches those that it renews or whose `signal` it has
+   * read. With `restart: 'nothing'`, a holder that hasn't read its `signal` only notices at its next renewal.
    *
    * @returns `true` if the lock was released, or `false` if that holder no longer has it.
    * @throws {@link LockUnavailable} if Redis is unavailable.

@@ -24,7 +24,10 @@ it('the table of contents lists every page once', () => {
   expect([CONTENTS_PAGE, ...listed].toSorted()).toEqual(PAGES.toSorted());
 });
 
-it.each(['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...PAGES])(
+/** The manual relies on these for the details of the locks. */
+const CODE_READMES = ['lua/locks/README.md', 'src/locks/README.md', 'test/locks/model/README.md'];
+
+it.each(['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...CODE_READMES, ...PAGES])(
   '%s has no dead links',
   (page) => {
     const dead = linksOf(readProjectFile(page), page).filter(isDead);

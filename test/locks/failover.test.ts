@@ -5,7 +5,8 @@
  *
  * The danger is that the new master doesn't know of a lock, and that the old master goes on granting locks to clients
  * that are still connected to it. `Deployment` checks the two safety properties at every grant. The runs go to the edge
- * of the assumptions in docs/locks/lock-safety.md, which the comments name.
+ * of the assumptions in lua/locks/README.md, which the comments name. Each failover promotes a replica: for other sequences,
+ * see docs/locks/lock-runbook.md.
  */
 import * as fc from 'fast-check';
 import type { RedlockOptions } from 'tidelock/redlock';

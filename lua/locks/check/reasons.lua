@@ -1,4 +1,4 @@
--- The reasons for a grace period: one function for each row of the table in docs/reference/restart-detection.md (spec:
+-- The reasons for a grace period: one function for each row of the table in lua/locks/README.md (spec:
 -- reasonsFor). If its reason applies, a function returns the last moment at which a previous server can have granted a
 -- lock, and the cause that error messages will name. It writes nothing.
 

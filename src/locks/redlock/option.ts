@@ -21,8 +21,8 @@ import type { LockTelemetry } from './telemetry/event-reporter.ts';
  * - `'record'` detects restarts, failovers and slot migrations, at almost no cost.
  * - `'run-id'` also compares the server's run ID in every call, which costs the server about 16 µs.
  * - `'disk'` only detects the loss of all data. Use it for servers that never lose a write.
- * - `'nothing'` never pauses, and sends nothing in the background. Use it if two holders would only waste work, if
- *   {@link transactionFence} guards all your writes, or together with `tolerate: { dataLoss }`.
+ * - `'nothing'` never pauses, and sends nothing in the background unless you use a lock's `signal`. Use it if two holders
+ *   would only waste work, if {@link transactionFence} guards all your writes, or together with `tolerate: { dataLoss }`.
  *
  * Fencing tokens keep increasing with each of them.
  */
@@ -177,7 +177,7 @@ export interface RedlockOptions
    * Gives a server that has no lock data a grace period from the first request, unless it has been running for 15 minutes.
    * Such a server is either new or has restarted without its data, and a process that has never used it can't tell which.
    * Turn this on in production if your Redis has no persistence. It is off by default, because a fresh server then grants
-   * no lock for 10 seconds, which slows down tests.
+   * no lock for 10 seconds, which slows down tests. Set it to `false` to accept the risk, and hide the warning about it.
    * @defaultValue `false`
    */
   readonly quarantineNewServers?: boolean;

@@ -109,7 +109,7 @@ export class Deployment {
 
   useGuideAcl(): void {
     const [command = ''] =
-      /^ACL SETUSER .*$/m.exec(readProjectFile('docs/locks/locks-in-production.md')) ?? [];
+      /^ACL SETUSER .*$/m.exec(readProjectFile('docs/reference/lock-permissions.md')) ?? [];
     this.engine.call(
       'ACL',
       ...command

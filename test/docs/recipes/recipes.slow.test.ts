@@ -23,7 +23,7 @@ function readSamples(path: string): readonly string[] {
   return path.endsWith('.ts') ? [text] : [...text.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code!);
 }
 
-const SHUTDOWN = `const server = podServer;\n${readSamples('docs/locks/lock-errors.md').find((code) => code.includes('SIGTERM'))}`;
+const SHUTDOWN = `const server = podServer;\n${readSamples('docs/recipes/shutdown.md').find((code) => code.includes('SIGTERM'))}`;
 
 /** Uses a page's first sample up to the line on which its demonstration starts, with the manual's SIGTERM handler. */
 const upTo =

@@ -1,5 +1,5 @@
 /**
- * The invariants of a lock client (docs/locks/lock-internals.md), checked by a monitor between the client and its
+ * The invariants of a lock client (lua/locks/README.md), checked by a monitor between the client and its
  * servers. The monitor shares no code with the client: it works out from the messages alone which lease the client
  * may rely on. The model checker and the lab both use it.
  */

@@ -1,5 +1,5 @@
 /**
- * The invariants of one server (docs/locks/lock-internals.md), checked on its keys before and after each script call.
+ * The invariants of one server (lua/locks/README.md), checked on its keys before and after each script call.
  * The model checker and the lab both use them.
  */
 import { type Entry, fieldOf } from '../model/machine/server.ts';

@@ -1,5 +1,5 @@
 /**
- * Applies the `witnessed-loss` assumption (docs/locks/lock-safety.md) to a run of the lab. The lab's own `dataLoss`
+ * Applies the `witnessed-loss` assumption (lua/locks/README.md) to a run of the lab. The lab's own `dataLoss`
  * assumption is stricter: it expects a library to cope even if its only server loses everything, and a new process gets
  * there first.
  */

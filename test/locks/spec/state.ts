@@ -1,6 +1,6 @@
 /**
  * The specification of the lock scripts, part 1 of 4: what a server stores. Read lock.ts next, then restart.ts and
- * queue.ts. docs/locks/lock-internals.md gives the reasons, and conformance.test.ts compares the scripts with it.
+ * queue.ts. lua/locks/README.md gives the reasons, and conformance.test.ts compares the scripts with it.
  *
  * A request is a function that changes a `Server` and returns a reply. `run` applies one to a copy of the state.
  */

@@ -12,9 +12,9 @@ import { play } from './play.ts';
 
 const DIRECTORY = join(ROOT, 'test/locks/transcript');
 
-it('the manual quotes the first transcript', () => {
+it("the scripts' README quotes the first transcript", () => {
   const [, ...steps] = readProjectFile(join(DIRECTORY, '01-plain-lock.txt')).split('\n\n');
-  expect(readProjectFile(join(ROOT, 'docs/locks/lock-internals.md'))).toContain(steps.join('\n\n'));
+  expect(readProjectFile(join(ROOT, 'lua/locks/README.md'))).toContain(steps.join('\n\n'));
 });
 
 it.each(readdirSync(DIRECTORY).filter((name) => name.endsWith('.txt')))(

@@ -27,7 +27,7 @@ export function readSample(page: string, text: string): string {
   return sample;
 }
 
-export const readShutdownHandler = () => readSample('docs/locks/lock-errors.md', 'SIGTERM');
+export const readShutdownHandler = () => readSample('docs/recipes/shutdown.md', 'SIGTERM');
 
 /** A command and its descendants, in a process group of their own. */
 export class Service {

@@ -68,7 +68,7 @@ const ITEMS: readonly Item[] = [
     fix: ({ isSharded }, { api, trustsDisk }) =>
       isSharded || trustsDisk
         ? `set appendonly yes${isSharded ? ' on every node' : ''}, with a disk that outlives the server`
-        : `${ADVICE[api].quarantine}, which makes an empty server wait for old locks to expire`,
+        : `${ADVICE[api].quarantine}, which makes a new or emptied server wait for old locks to expire (10 seconds by default)`,
     acceptance: ({ api }) => ADVICE[api].noQuarantine,
   },
   {

@@ -21,22 +21,22 @@ it('docs/locks/lock-setups.md is up to date', () => {
   expect(readProjectFile('docs/locks/lock-setups.md'), 'run: npm run docs').toBe(renderLockSetups());
 });
 
-it('docs/locks/lock-internals.md lists every lock script', () => {
-  const page = readProjectFile('docs/locks/lock-internals.md').split('## Audit the code')[1];
+it('lua/locks/README.md lists every lock script', () => {
+  const page = readProjectFile('lua/locks/README.md').split('## Audit the code')[1];
   const files = readdirSync(join(ROOT, 'lua/locks'), { recursive: true, encoding: 'utf8' }).map(withSlashes);
   expect(files.filter((name) => name.endsWith('.lua') && !page?.includes(`\`${name}\``))).toEqual([]);
 });
 
-it("the manual's table of reasons has a row for each function that check.lua tries, in the same order", () => {
+it("the README's table of reasons has a row for each function that check.lua tries, in the same order", () => {
   const namesIn = (file: string, pattern: RegExp) =>
     [...readProjectFile(file).matchAll(pattern)].map(([, name]) => name);
   const reasons = namesIn('lua/locks/check/reasons.lua', /^ {2}\{ '(\w+)', \1 \},$/gm);
   expect(reasons.length).toBeGreaterThan(0);
-  expect(namesIn('docs/reference/restart-detection.md', /^\| `(\w+)` \|/gm)).toEqual(reasons);
+  expect(namesIn('lua/locks/README.md', /^\| `(\w+)` \|/gm)).toEqual(reasons);
 });
 
-it('docs/locks/lock-internals.md lists every file in src/locks/redlock/core, and none imports other lock code', () => {
-  const page = readProjectFile('docs/locks/lock-internals.md');
+it('lua/locks/README.md lists every file in src/locks/redlock/core, and none imports other lock code', () => {
+  const page = readProjectFile('lua/locks/README.md');
   const files = readdirSync(join(ROOT, 'src/locks/redlock/core'));
   expect(files.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
   expect(
