@@ -4,9 +4,10 @@
  *
  * It never gets a new lock because the old one was lost. A new token would carry the callback's stale reads past a fence.
  */
-import type { Lock } from '../lock.ts';
-import type { HeldLock } from './held-lock.ts';
-import { lockScopes } from './scope.ts';
+
+import type { HeldLock } from './hold/held-lock.ts';
+import { lockScopes } from './hold/scope.ts';
+import type { Lock } from './lock.ts';
 
 /** The resources that a lock covers, and its kind. */
 export interface LockCoverage {

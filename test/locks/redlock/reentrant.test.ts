@@ -2,15 +2,15 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
-import { LockLost, LockUnavailable } from '../../../../src/locks/redlock/error.ts';
-import type { Lock } from '../../../../src/locks/redlock/lock.ts';
-import type { LockOptions, Redlock } from '../../../../src/redlock.ts';
+import { LockLost, LockUnavailable } from '../../../src/locks/redlock/error.ts';
+import type { Lock } from '../../../src/locks/redlock/lock.ts';
+import type { LockOptions, Redlock } from '../../../src/redlock.ts';
 import {
   advanceTime,
   advanceUntilSettled,
   quorumFixture,
   serviceFixture,
-} from '../../../support/redlock/quorum.ts';
+} from '../../support/redlock/quorum.ts';
 
 const REENTRANT = { reentrant: true, ttlMs: 1_000, waitMs: 0 } as const;
 
