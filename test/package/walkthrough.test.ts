@@ -32,10 +32,11 @@ const walkthroughs = [...readGuides()]
   .map(([page, text]) => ({ page, steps: parseSteps(text) }))
   .filter(({ steps }) => steps.some(({ kind }) => kind !== 'file'));
 
-/** These recipes need MongoDB or Next.js, so other tests run their samples. */
+/** These recipes need MongoDB, Next.js or a whole service, so other tests run their samples. */
 const RUN_ELSEWHERE = {
   'docs/recipes/mongodb.md': 'test/docs/recipes/mongodb.slow.test.ts',
   'docs/recipes/nextjs.md': 'test/soak/hosts/nextjs.ts',
+  'docs/recipes/shutdown.md': 'test/docs/recipes/recipes.slow.test.ts',
 };
 
 it.each(Object.entries(RUN_ELSEWHERE))('%s is read by %s', (page, test) => {
