@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { builtinModules, isBuiltin } from 'node:module';
 import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { tryOrUndefined } from '../../base/error.ts';
+import { isError, tryOrUndefined } from '../../base/error.ts';
 import { evaluateInThisRealm } from '../../base/evaluate.ts';
 import type { World } from '../../base/world.ts';
 import { findLoggerReplacement } from './builtin/log-output.ts';
@@ -206,7 +206,8 @@ export class ModuleGraph {
     const module: Module = { exports: given ?? {}, filename: file, id: file };
     this.#modules.set(file, module);
     if (given !== undefined) return module;
-    if (file.endsWith('.json')) module.exports = JSON.parse(readFileSync(file, 'utf8'));
+    if (file.endsWith('.json'))
+      module.exports = parseFile(file, () => JSON.parse(readFileSync(file, 'utf8')));
     else this.#runModule(file, module);
     return module;
   }
@@ -253,7 +254,7 @@ export class ModuleGraph {
       const outerNames = [...this.#globalNames, ...(targetsCommonJs ? ['__filename', '__dirname'] : [])];
       const source = `(function (${outerNames.join(', ')}) { return ${keyword} (${given}) { ${mode}${code}\n}; })`;
       compiled = {
-        outer: evaluateInThisRealm(source, file + LOADED_COPY_SUFFIX) as ModuleWrapper,
+        outer: parseFile(file, () => evaluateInThisRealm(source, file + LOADED_COPY_SUFFIX)) as ModuleWrapper,
         isEsModule,
         targetsCommonJs,
         isCompiledToRequire:
@@ -264,6 +265,16 @@ export class ModuleGraph {
       this.#compiledFiles.set(file, compiled);
     }
     return compiled;
+  }
+}
+
+/** Adds the file's name to a syntax error, whose message and stack frames lack it. */
+function parseFile(file: string, parse: () => unknown): unknown {
+  try {
+    return parse();
+  } catch (error) {
+    if (isError(error)) error.message = `${file}: ${error.message}`;
+    throw error;
   }
 }
 

@@ -46,6 +46,10 @@ describe('an ES module in a simulated process', () => {
     expect(run({ 'main.mjs': `export default ${expression};`, 'other.mjs': '' }).default).toBe(value),
   );
 
+  it.each(['let', 'static', 'yield', 'interface', 'package', 'class'])('can export the name `%s`', (name) =>
+    expect(run({ 'main.mjs': `const value = 1; export { value as ${name} };` })[name]).toBe(1),
+  );
+
   it('can declare its own `require` and `__dirname`', () => {
     const main = `
       import { createRequire } from 'node:module';

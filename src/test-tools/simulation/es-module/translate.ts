@@ -113,7 +113,8 @@ function transform(source: string, { file, loader, compilerOptions }: TranslateO
     tsconfigRaw: { compilerOptions: { experimentalDecorators, useDefineForClassFields, target } },
     sourcemap: true,
     format: 'cjs',
-    platform: 'node',
+    // For `node`, esbuild appends the names of the exports as variables, and `let` or `static` is then a syntax error.
+    platform: 'neutral',
     target: 'node20',
     // Report an .mjs or .mts file as .js or .ts, because esbuild would otherwise treat every module that it imports as
     // CommonJS.
