@@ -73,17 +73,6 @@ export function readTestTimeoutMs(): number {
   return Math.min(timeoutMs, Math.max(timeoutMs / 2, leftMs));
 }
 
-/**
- * Shows a warning in CI even if the test runner hides the console output of passing tests. On GitHub Actions, it
- * becomes an annotation.
- */
-export function warnInCi(text: string): void {
-  const { CI, GITHUB_ACTIONS, VITEST, JEST_WORKER_ID } = process.env;
-  const escaped = text.replace(/[%\r\n]/g, encodeURIComponent);
-  if (GITHUB_ACTIONS === 'true') process.stderr.write(`::warning title=Incomplete race search::${escaped}\n`);
-  else if (CI && (VITEST ?? JEST_WORKER_ID) !== undefined) process.stderr.write(`${text}\n`);
-}
-
 export function quoteForShell(code: string): string {
   return /^[\w.]+$/.test(code) ? code : `'${code}'`;
 }

@@ -3,6 +3,7 @@
 import { dirname } from 'node:path';
 import type { Redis } from 'ioredis';
 import type { RedisClientType } from 'redis';
+import { warnInCi } from '../ci-warning.ts';
 import { parseFrames } from '../simulation/stack-frame.ts';
 import {
   applicationEnv,
@@ -12,7 +13,6 @@ import {
   readTestClock,
   readTestTimeoutMs,
   replayCommand,
-  warnInCi,
 } from './environment.ts';
 import { ModuleLoader } from './load/module-loader.ts';
 import { checkExploreOptions, type ExploreOptions } from './option.ts';
@@ -280,7 +280,7 @@ function createResult(findings: Findings, context: ReportContext): Exploration {
         : 'found no race, but the search is incomplete:';
     const warning = `explore() at ${place} ${verdict} ${[...incompleteReasons, ...warnings].join('.\nAlso, ')}.`;
     console.warn(doubt ? `${warning}\n\n${formatTable(buildRunTable(doubt.run, context))}` : warning);
-    if (!isConclusive) warnInCi(warning);
+    if (!isConclusive) warnInCi(warning, 'Incomplete race search');
   }
   const summary =
     (isConclusive ? (sweepSummary ?? findings.summary) : incompleteReasons.join('. Also, ')) +
