@@ -40,6 +40,29 @@ describe('tidelock lab run', () => {
     expect(stdout).toMatch(/exclusion +kept\n/);
   });
 
+  it("doesn't report `exclusion` as kept if the library's keys are in a hash", async () => {
+    const project = createTemporaryDirectory();
+    const library = join(project, 'node_modules/redlock4');
+    mkdirSync(library, { recursive: true });
+    writeFileSync(join(library, 'package.json'), '{ "version": "4.0.0" }');
+    writeFileSync(
+      join(library, 'index.js'),
+      `module.exports = class {
+        constructor([redis]) { this.redis = redis; }
+        on() {}
+        async lock(key, ttl) {
+          await this.redis.eval("redis.call('HSET', KEYS[1], ARGV[1], 1)", 1, key, Math.random());
+          return { expiration: Date.now() + ttl, unlock: () => this.redis.del(key), async extend() { return this; } };
+        }
+      };`,
+    );
+    const args = ['lab', 'run', '-l', 'redlock@4', '-n', '1', '--clients', '1', '--faults', 'drift'];
+    const { stdout, stderr } = await tidelock.run([...args, '--junit', file('hash.xml')], '', {}, project);
+    expect(stdout).toMatch(/exclusion +not checked: the adapter didn't recognise the lock's keys\n/);
+    expect(stderr).toContain('it wrote r1 (hash)');
+    expect(readFileSync(file('hash.xml'), 'utf8')).toMatch(/name="exclusion[^>]*>\s*<skipped/);
+  });
+
   it('still writes its reports when standard output is closed early, as in `| head`', async () => {
     const run = tidelock.start(['lab', 'run', ...BROKEN, '--html', file('unread.html')]);
     run.process.stdout?.once('data', () => run.process.stdout?.destroy());

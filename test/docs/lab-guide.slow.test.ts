@@ -5,11 +5,15 @@ import { expect, it, vi } from 'vitest';
 import { GuaranteeViolation, lockSafetySuite } from '../../src/lab.ts';
 import { CHECKERS } from '../../src/test-tools/lab/check/check-run.ts';
 import { LINEARIZABILITY_DESCRIPTION } from '../../src/test-tools/lab/check/linear/linearizable.ts';
+import { lockIn } from '../support/lab/lock-in-type.ts';
+import { runSuite } from '../support/lab/suite-outcome.ts';
 import { readProjectFile } from '../support/project-files.ts';
 import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 
 const PAGE = readProjectFile('docs/test-tools/lab.md');
-const [LOCK = '', TEST = '', FIX = ''] = [...PAGE.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code);
+const [LOCK = '', TEST = '', FIX = '', HASH_ADAPTER = ''] = [...PAGE.matchAll(/^```js\n(.*?)^```/gms)].map(
+  ([, code]) => code,
+);
 
 /** Runs the page's test file against a lock, and returns the guarantees that it violates. */
 async function violationsOf(lock: string): Promise<readonly string[]> {
@@ -44,6 +48,14 @@ it('the lock tester finds the bug in the first sample lock of its guide', async 
 
 it("the guide's sample lock passes the lock tester once the guide's fix is applied", async () => {
   expect(await violationsOf(LOCK.replace(/^.*redis\.get.*\n/m, () => FIX))).toEqual([]);
+});
+
+it("the guide's adapter for a hash finds a late heartbeat", async () => {
+  const { readEntry: _, ...adapter } = lockIn('hash field', { heartbeatTtls: 1.2 });
+  const { errors } = await runSuite(new Function('adapter', `${HASH_ADAPTER} return hashAdapter;`)(adapter), {
+    seeds: 2,
+  });
+  expect(errors.exclusion).toBeInstanceOf(GuaranteeViolation);
 });
 
 it('the manual describes every guarantee with the same wording as the reports', () => {

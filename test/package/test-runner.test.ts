@@ -38,6 +38,33 @@ describe('user tests that import the package', () => {
   });
 });
 
+it("the lab prints under Jest what it didn't check for a lock in a hash", async () => {
+  const file = write(
+    'lab-hash.test.js',
+    `const { lockSafetySuite } = require('tidelock/lab');
+      const ACQUIRE = "if redis.call('EXISTS', KEYS[1]) == 1 then return 0 end redis.call('HSET', KEYS[1], ARGV[1], 1) return redis.call('PEXPIRE', KEYS[1], ARGV[2])";
+      const adapter = {
+        fenced: false,
+        client: 'ioredis',
+        readLock: () => undefined,
+        startOn: ({ clients: [redis], world }) => ({
+          async acquire({ resource, ttlMs }) {
+            const held = [resource, world.randomName(8)];
+            return (await redis.eval(ACQUIRE, 1, ...held, ttlMs)) && held;
+          },
+          release: (held) => redis.eval("redis.call('HDEL', KEYS[1], ARGV[1])", 1, ...held),
+        }),
+      };
+      const options = { seeds: 2, seconds: 600, space: { instances: [1] } };
+      lockSafetySuite({ ...adapter, name: 'unseen' }, options);
+      lockSafetySuite({ ...adapter, name: 'seen', readEntry: (resource, { name }) => ({ resource, holder: name }) }, options);`,
+  );
+  const output = await run(APP, process.execPath, tool('jest/bin/jest.js'), '--ci', file);
+  expect(output).toContain('Checked for seen: exclusion, deadline,');
+  expect(output).toContain('Checked for unseen: settles, progress, clean');
+  expect(output).toContain("TidelockWarning: The adapter for unseen didn't recognise any key");
+});
+
 /** `head` imports `explore`, and `it` and `expect` where the runner does not define them. */
 const race = (head: string) => `
 ${head}

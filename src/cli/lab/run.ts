@@ -30,20 +30,24 @@ export async function labRun(flags: RunFlags): Promise<void> {
   if (tally.promises.some(({ outcome }) => outcome === 'inside')) process.exitCode = 1;
 }
 
-function formatSummary({ tally, seconds }: SearchResult, { level, seed }: SearchFlags): string {
+function formatSummary({ tally, seconds, unchecked }: SearchResult, { level, seed }: SearchFlags): string {
   const { library, runs, acquisitions, promises } = tally;
   const seeds = runs === 0 ? 'no seeds tried' : `seeds ${seed} to ${seed + runs - 1}`;
   const head = `${library} at the ${level} level: ${seeds}, ${acquisitions} acquisitions, ${seconds.toFixed(1)} s`;
-  return [head, ...promises.map((promise) => formatGuaranteeLine(promise, tally))].join('\n');
+  return [
+    head,
+    ...promises.map((promise) => formatGuaranteeLine(promise, tally, unchecked?.[promise.promise])),
+  ].join('\n');
 }
 
 function formatGuaranteeLine(
   { promise, outcome, inside, outside, first, about }: PromiseTally,
   { runs }: LibraryTally,
+  uncheckedReason: string | undefined,
 ): string {
   const summary = {
     kept: 'kept',
-    unpromised: 'not guaranteed',
+    unpromised: `not checked: ${uncheckedReason}`,
     undecided: 'undecided',
     outside: `broken in ${outside} of ${runs} runs, outside the assumptions (${describeAssumptions(first?.broken ?? [])})`,
     inside: `BROKEN in ${inside} of ${runs} runs, first with seed ${first?.seed}`,

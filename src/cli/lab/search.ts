@@ -39,5 +39,6 @@ export async function searchLibrary(library: string, flags: SearchFlags): Promis
     console.error(result.complaint);
     process.exitCode = 1;
   }
+  if (result.warning !== undefined) console.error(result.warning);
   return result;
 }

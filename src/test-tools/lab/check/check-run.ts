@@ -62,7 +62,7 @@ export interface GuaranteeResult {
    * - `'inside'`: it was violated although all assumptions held, which is a bug.
    * - `'outside'`: it was violated, but only after an assumption was broken.
    * - `'undecided'`: the linearizability check reached its size limit.
-   * - `'unpromised'`: the guarantee doesn't apply to this library or run.
+   * - `'unpromised'`: the guarantee wasn't checked, because it doesn't apply or the lab can't see the lock's keys.
    */
   readonly outcome: 'kept' | 'inside' | 'outside' | 'undecided' | 'unpromised';
   /** The first 100 violations of the guarantee. */
@@ -136,7 +136,8 @@ function checkLinearizability(facts: RunFacts, checker: AssumptionChecker): Guar
   const found = checkMutexLinearizability(facts);
   const violations = classifyViolations(found.violations.slice(0, MAX_VIOLATIONS), checker);
   const isUndecided = violations.length === 0 && found.undecidedResources.length > 0;
-  const outcome = isUndecided ? 'undecided' : worstVerdict(violations);
+  const decided = found.hasMutex ? worstVerdict(violations) : 'unpromised';
+  const outcome = isUndecided ? 'undecided' : decided;
   return { promise: 'linearizable', about: LINEARIZABILITY_DESCRIPTION, outcome, violations };
 }
 

@@ -54,8 +54,10 @@ const CLIENT_PROTOTYPE = new Proxy(
   },
 );
 
-/** The maximum length of a call's description in the history. */
+/** A call's description in the history is shortened if it is longer than this. */
 const MAX_DESCRIPTION_LENGTH = 200;
+/** The part of a script that remains in a shortened description. */
+const SHORT_SCRIPT_LENGTH = 60;
 
 /**
  * Creates a client.
@@ -109,12 +111,21 @@ function sendCommand(
   args: readonly Argument[],
 ): Promise<unknown> {
   return connection.sendCall({
-    describeRequest: () =>
-      [name, ...args].map(String).join(' ').replace(/\s+/g, ' ').slice(0, MAX_DESCRIPTION_LENGTH),
+    describeRequest: () => describeRequest(name, args),
     execute: () => connection.server.runOnMaster(sender, (engine) => engine.call(name, ...args)),
     isSynchronous: true,
     describeReply: (result) => JSON.stringify(result ?? null).slice(0, MAX_DESCRIPTION_LENGTH),
   });
+}
+
+/** Shortens only the script of a long EVAL, because its keys and arguments explain a violation. */
+function describeRequest(name: string, args: readonly Argument[]): string {
+  const format = (words: readonly Argument[]) => words.map(String).join(' ').replace(/\s+/g, ' ');
+  const text = format([name, ...args]);
+  if (name !== 'eval' || text.length <= MAX_DESCRIPTION_LENGTH) return text.slice(0, MAX_DESCRIPTION_LENGTH);
+  const script = format(args.slice(0, 1)).trim();
+  const short = script.length > SHORT_SCRIPT_LENGTH ? `${script.slice(0, SHORT_SCRIPT_LENGTH)}…` : script;
+  return format([name, short, ...args.slice(1)]);
 }
 
 /** Flattens nested arrays of arguments. `Array.flat` is avoided because it took a sixteenth of a run's time. */

@@ -3,6 +3,7 @@
 import { escapeMarkup } from '../../../base/markup/escape.ts';
 import type { Verdict } from '../check/check-run.ts';
 import type { History } from '../history/history.ts';
+import { describeClockOffsets } from '../story/clock-offsets.ts';
 import { formatSeconds } from '../story/duration.ts';
 import { type ReplayCommand, replayCommand } from '../story/replay-command.ts';
 import { tellStory } from '../story/story.ts';
@@ -81,7 +82,9 @@ function renderHeader(
     formatCount(header.instances.length, 'Redis server'),
     `${formatSeconds(pictureModel.untilUs)} of simulated time`,
   ];
-  return `<header><div>${heading}<p>${facts.join(' · ')}</p></div>
+  const offsets = all > 0 ? describeClockOffsets(header) : undefined;
+  const note = offsets === undefined ? '' : `<p>${escapeMarkup(offsets)}</p>`;
+  return `<header><div>${heading}<p>${facts.join(' · ')}</p>${note}</div>
 <p class="verdict ${tone}">${verdict}</p>${replay}</header>`;
 }
 

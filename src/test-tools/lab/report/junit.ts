@@ -33,7 +33,7 @@ function renderTestCase(library: string, tally: GuaranteeTally): string {
 
 function renderTestCaseBody({ outcome, first, promise }: GuaranteeTally): string {
   if (outcome === 'unpromised')
-    return '<skipped message="This guarantee does not apply to this library or these runs"/>';
+    return '<skipped message="Not checked: this guarantee does not apply to these runs, or the lab could not see the keys"/>';
   if (first === undefined) return '';
   const replay = first.replay === '' ? `seed ${first.seed}` : `tidelock lab replay ${first.replay}`;
   const sentence = escapeMarkup(describeFailure(first));

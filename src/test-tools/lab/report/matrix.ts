@@ -5,7 +5,7 @@ import type { Failure, LibraryTally, Outcome } from './tally.ts';
 
 /** Explains the words in the cells. */
 export const MATRIX_LEGEND =
-  'Violated: a bug, because all assumptions held. Excused: violated only after an assumption was broken. –: does not apply.';
+  'Violated: a bug, because all assumptions held. Excused: violated only after an assumption was broken. –: not checked.';
 
 /** The result of one library for one guarantee. */
 export interface Cell {

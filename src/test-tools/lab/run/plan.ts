@@ -177,6 +177,7 @@ export interface Plan {
   readonly network: LinkQuality;
   /**
    * The maximum drift of each machine's clock, in parts per million, and its maximum initial offset, in milliseconds.
+   * A search uses an offset of 1,000, so two wall clocks differ by up to 2 s even without faults.
    */
   readonly clocks: { readonly driftPpm: number; readonly offsetMs: number };
   /** The faults to inject. */

@@ -59,11 +59,13 @@ const FIRST_SAMPLE_BIAS = 2;
  *
  * @example
  * ```ts
- * await fc.assert(
- *   fc.asyncProperty(fc.nat(), planArbitrary(fc), async (seed, plan) => {
- *     return checkHistory(await run({ seed, plan, adapter })).status !== 'inside';
- *   }),
- * );
+ * it('keeps its guarantees', async () => {
+ *   await fc.assert(
+ *     fc.asyncProperty(fc.nat(), planArbitrary(fc), async (seed, plan) => {
+ *       return checkHistory(await run({ seed, plan, adapter })).status !== 'inside';
+ *     }),
+ *   );
+ * }, 300_000); // 100 runs take longer than the default timeout of a test
  * ```
  */
 export function planArbitrary(

@@ -58,6 +58,7 @@ const MIN_INSTANCES = 3;
 const WORKLOAD_DURATION_FIELDS = ['thinkMs', 'workMs', 'waitMs'] as const;
 
 const STRATEGIES: readonly ShrinkStrategy[] = [
+  withoutClockOffsets,
   fewerFaults,
   fewerDelayedMessages,
   fewerNodes,
@@ -109,6 +110,11 @@ export async function shrink(
     for (const move of STRATEGIES) while (await step(move)) hasMoved = true;
   }
   return { plan: smallest, runs, isSmallest: !hasMoved && mayGoOn() };
+}
+
+/** Comes first, because a report points out any offsets that remain, even if shrinking runs out of time. */
+function* withoutClockOffsets(plan: CompletePlan): Iterable<CompletePlan> {
+  yield { ...plan, clocks: { ...plan.clocks, offsetMs: 0 } };
 }
 
 /**
@@ -171,13 +177,12 @@ function* fewerBehaviours(plan: CompletePlan): Iterable<CompletePlan> {
 
 /** Yields variants without early healing, network jitter, packet loss, clock drift or clock offsets. */
 function* fewerRandomDisturbances(plan: CompletePlan): Iterable<CompletePlan> {
-  const { network, clocks } = plan;
+  const { network } = plan;
   const { leastUs } = network;
   if (plan.healMs > 0) yield { ...plan, healMs: 0 };
   yield { ...plan, network: { ...network, mostUs: leastUs, lossShare: 0 } };
   yield { ...plan, network: { ...network, lossShare: 0 } };
   yield { ...plan, clocks: { driftPpm: 0, offsetMs: 0 } };
-  yield { ...plan, clocks: { ...clocks, offsetMs: 0 } };
 }
 
 /** Yields variants with shorter durations, first in the faults and then in the workload. */

@@ -12,7 +12,6 @@ import { displayName } from './display-name.ts';
 /** The number of latest commands to show for each client, unless there are more servers than that. */
 const COMMANDS_PER_CLIENT = 3;
 const MAX_COMMANDS = 16;
-const MAX_TEXT_LENGTH = 100;
 
 /** A request that reached a server. */
 interface Command {
@@ -33,7 +32,7 @@ export function describeCommandsBefore({ header, events }: History, violation: V
     .slice(-MAX_COMMANDS)
     .map(({ request: { at, client, instance, text }, reply = '(no reply)' }) => {
       const server = header.instances.length > 1 ? ` to ${displayName(instance)}` : '';
-      return `${formatInstant(at).padStart(14)}  ${displayName(client)}${server}: ${shorten(text)} → ${shorten(reply)}`;
+      return `${formatInstant(at).padStart(14)}  ${displayName(client)}${server}: ${text} → ${reply}`;
     });
 }
 
@@ -82,10 +81,4 @@ function selectCommands(
 
 function linkOf({ client, instance }: EventOf<'sent' | 'delivered'>): string {
   return `${client} ${instance}`;
-}
-
-/** Cuts out the middle, because a script's keys and arguments come last. */
-function shorten(text: string): string {
-  const half = MAX_TEXT_LENGTH / 2;
-  return text.length > MAX_TEXT_LENGTH ? `${text.slice(0, half)}…${text.slice(-half)}` : text;
 }

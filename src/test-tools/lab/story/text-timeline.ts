@@ -10,6 +10,7 @@ import type { GuaranteeName } from '../check/guarantee/violation.ts';
 import { bySeverity } from '../check/severity.ts';
 import { formatDuration, formatInstant } from '../history/format-time.ts';
 import type { History } from '../history/history.ts';
+import { describeClockOffsets } from './clock-offsets.ts';
 import { describeCommandsBefore } from './commands.ts';
 import { clientOf } from './describe-event.ts';
 import { displayName } from './display-name.ts';
@@ -76,6 +77,7 @@ export function writeTimeline(history: History, verdict: Verdict, options: Timel
     'violation',
     scale.drawRow(verdict.violations.map((violation) => ({ ...spanOf(violation), fillCharacter: '!' }))),
   );
+  const offsets = verdict.violations.length > 0 ? describeClockOffsets(header) : undefined;
   const hidden = rows.length > MAX_ROWS ? [`… ${rows.length - MAX_ROWS} more rows`] : [];
   return [
     `${stripControlCharacters(header.library)}, seed ${header.seed}: ${formatSeconds(endUs)} of simulated time, ${formatDuration(Math.ceil(endUs / columnCount))} per column`,
@@ -84,6 +86,7 @@ export function writeTimeline(history: History, verdict: Verdict, options: Timel
     ...(verdict.violations.length > 0 ? [broken] : []),
     LEGEND,
     ...listViolations(verdict),
+    ...(offsets === undefined ? [] : [stripControlCharacters(offsets)]),
     ...listCommands(history, verdict, options.guarantee),
     ...(header.replay === '' ? [] : [`To reproduce: ${stripControlCharacters(say(header.replay))}`]),
     '',

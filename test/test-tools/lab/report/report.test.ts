@@ -113,7 +113,7 @@ describe('the library comparison matrix', () => {
 | runs | 2 | 5 | 2 | 2 | 1 |
 | acquisitions | 2 | 5 | 2 | 2 | 1 |
 
-Violated: a bug, because all assumptions held. Excused: violated only after an assumption was broken. –: does not apply.
+Violated: a bug, because all assumptions held. Excused: violated only after an assumption was broken. –: not checked.
 
 1. **bad, exclusion**, seed 2: Two hold it.
    \`tidelock lab replay t2\`

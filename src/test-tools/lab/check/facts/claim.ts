@@ -41,6 +41,10 @@ export interface GrantedLock {
   readonly releasedOrKilledAtUs: number | undefined;
 }
 
+export function isMutex({ acquireEvent }: GrantedLock): boolean {
+  return acquireEvent.mode === 'exclusive' && acquireEvent.limit === 1;
+}
+
 interface MutableGrantedLock extends GrantedLock {
   readonly claims: { readonly requestedAtUs: number; readonly fromUs: number; untilUs: number }[];
   deadlineUs: number;

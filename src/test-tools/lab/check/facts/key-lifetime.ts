@@ -62,8 +62,10 @@ export class KeyTracker {
     const dueAtUs = lifetime.expiresAtUs;
     if (at === lifetime.survivedLossAtUs && dueAtUs !== undefined && untilUs < dueAtUs)
       lifetime.lostRenewalUntilUs = Math.max(dueAtUs, lifetime.lostRenewalUntilUs ?? 0);
-    if (by === undefined) lifetime.foreignRenewal = undefined;
-    else if (dueAtUs !== undefined && untilUs > dueAtUs) lifetime.foreignRenewal ??= { by, dueAtUs };
+    // A key that has survived a data loss is granted again, but its owner hasn't renewed it.
+    if (by === undefined && at !== lifetime.survivedLossAtUs) lifetime.foreignRenewal = undefined;
+    else if (by !== undefined && dueAtUs !== undefined && untilUs > dueAtUs)
+      lifetime.foreignRenewal ??= { by, dueAtUs };
     lifetime.expiresAtUs = untilUs < NO_EXPIRY_US ? untilUs : undefined;
     if (by === undefined) lifetime.lastWrittenAtUs = at;
     return lifetime.owner;

@@ -4,7 +4,7 @@
  */
 import type { EventOf } from '../../history/event.ts';
 import { formatInstant } from '../../history/format-time.ts';
-import type { GrantedLock, OwnershipClaim } from '../facts/claim.ts';
+import { type GrantedLock, isMutex, type OwnershipClaim } from '../facts/claim.ts';
 import { type KeyLifetime, keyLifetimesOf } from '../facts/key-lifetime.ts';
 import { groupByResource } from '../facts/overlap.ts';
 import { quorumOf, type RunFacts } from '../facts/run-facts.ts';
@@ -18,8 +18,10 @@ type DataLossEvent = EventOf<'failover' | 'back' | 'flush'>;
 export const failoverChecker: Checker = {
   guarantee: 'failover',
   description: 'A lock survives a failover to a replica that is missing the latest writes.',
-  appliesTo: ({ header, events }) =>
-    header.promises.failovers !== undefined && events.some(({ kind }) => kind === 'failover'),
+  appliesTo: ({ header, events, holds }) =>
+    header.promises.failovers !== undefined &&
+    holds.some(isMutex) &&
+    events.some(({ kind }) => kind === 'failover'),
   *findViolations(facts) {
     const losses = facts.events.filter(isDataLossEvent);
     for (const ofResource of groupByResource(facts.holds.filter(isMutex)).values())
@@ -33,10 +35,6 @@ export const failoverChecker: Checker = {
 function isDataLossEvent(event: RunFacts['events'][number]): event is DataLossEvent {
   const isKind = event.kind === 'failover' || event.kind === 'back' || event.kind === 'flush';
   return isKind && (event.memory !== 'kept' || event.lost.length > 0);
-}
-
-function isMutex({ acquireEvent }: GrantedLock): boolean {
-  return acquireEvent.mode === 'exclusive' && acquireEvent.limit === 1;
 }
 
 /**

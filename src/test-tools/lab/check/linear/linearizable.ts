@@ -3,7 +3,7 @@
  * with increasing fencing tokens.
  */
 import { formatInstant } from '../../history/format-time.ts';
-import type { GrantedLock } from '../facts/claim.ts';
+import { isMutex } from '../facts/claim.ts';
 import { groupByResource } from '../facts/overlap.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { assumptionsForLocks } from '../guarantee/exclusion.ts';
@@ -19,6 +19,8 @@ export const LINEARIZABILITY_DESCRIPTION =
 export interface LinearizabilityResult {
   readonly violations: readonly Violation[];
   readonly undecidedResources: readonly string[];
+  /** Whether any resource was only used as a mutex. */
+  readonly hasMutex: boolean;
 }
 
 /**
@@ -27,17 +29,13 @@ export interface LinearizabilityResult {
 export function checkMutexLinearizability({ holds }: RunFacts): LinearizabilityResult {
   const violations: Violation[] = [];
   const undecidedResources: string[] = [];
-  for (const [resource, ofResource] of groupByResource(holds)) {
-    if (!ofResource.every(isMutex)) continue;
+  const mutexes = [...groupByResource(holds)].filter(([, ofResource]) => ofResource.every(isMutex));
+  for (const [resource, ofResource] of mutexes) {
     const answer = linearize(listMutexOperations(ofResource));
     if (answer.kind === 'illegal') violations.push(createViolation(resource, answer));
     if (answer.kind === 'unknown') undecidedResources.push(resource);
   }
-  return { violations, undecidedResources };
-}
-
-function isMutex({ acquireEvent }: GrantedLock): boolean {
-  return acquireEvent.mode === 'exclusive' && acquireEvent.limit === 1;
+  return { violations, undecidedResources, hasMutex: mutexes.length > 0 };
 }
 
 function createViolation(

@@ -1,0 +1,83 @@
+/** Writes the warning for a lock whose keys the adapter doesn't recognise, with the line that would recognise them. */
+
+import type { WrittenKey } from '../instance/server.ts';
+import { type Plan, planOf } from '../run/plan.ts';
+import { createRequestAtLevel, simulate } from '../run/run.ts';
+import { type LockSetup, MIN_PROBE_TTL_MS } from './renewal-probe.ts';
+
+/** The only resource that the probe locks. */
+const RESOURCE = 'r1';
+const MAX_LISTED_KEYS = 5;
+
+/** Lets two clients take the lock without any fault, and describes what they have written. */
+export async function describeUnseenKeys(
+  setup: LockSetup,
+  { instances, topology = 'single' }: Plan,
+): Promise<string> {
+  const writes: WrittenKey[] = [];
+  const workload = { rounds: 4, resources: 1, ttlMs: MIN_PROBE_TTL_MS };
+  const plan = planOf({ instances, topology, clients: 2, workload });
+  await simulate(createRequestAtLevel({ seed: 1, plan, adapter: setup.adapter }, setup), {
+    hasOnlyWriters: true,
+    onKeyWritten: (written) => void writes.push(written),
+  });
+  const keys = [...new Set(writes.map(({ key, type }) => `${key} (${type})`))];
+  const more = keys.length > MAX_LISTED_KEYS ? ', …' : '';
+  return [
+    `The adapter for ${setup.adapter.name} didn't recognise any key as a lock, so \`exclusion\` and the other guarantees that depend on keys or heartbeats weren't fully checked.`,
+    `To lock '${RESOURCE}', it wrote ${keys.slice(0, MAX_LISTED_KEYS).join(', ') || 'no key'}${more}.`,
+    suggestFix(writes.filter(({ key }) => key.includes(RESOURCE))),
+  ].join('\n');
+}
+
+function suggestFix(writes: readonly WrittenKey[]): string {
+  const collection = writes.find(({ entries }) => entries.length > 0);
+  if (collection === undefined)
+    return "readLock must return the resource and holder of a string that is written with SET. The lab can't watch a counter or a list.";
+  const line = formatReadEntry(
+    collection,
+    writes.filter(({ key }) => key === collection.key),
+  );
+  const caveat =
+    collection.type === 'zset'
+      ? ' It takes the score for a deadline. If that is the time of the write, add ttlMs.'
+      : '';
+  return `readLock only gets strings. Check this line against your lock, and add it to the adapter.${caveat}\n  ${line}`;
+}
+
+function formatReadEntry({ key, type }: WrittenKey, writes: readonly WrittenKey[]): string {
+  const index = key.lastIndexOf(RESOURCE);
+  const [prefix, suffix] = [key.slice(0, index), key.slice(index + RESOURCE.length)];
+  const field = type === 'hash' ? findHolderField(writes) : undefined;
+  const conditions = [
+    ...(prefix === '' ? [] : [`key.startsWith(${quote(prefix)})`]),
+    ...(suffix === '' ? [] : [`key.endsWith(${quote(suffix)})`]),
+    ...(field === undefined ? [] : [`name === ${quote(field)}`]),
+  ];
+  const bounds = suffix === '' ? `${prefix.length}` : `${prefix.length}, -${suffix.length}`;
+  const resource = key === RESOURCE ? 'key' : `key.slice(${bounds})`;
+  const expiry = type === 'zset' ? ', expiresAtMs: Number(value)' : '';
+  const lock = `{ resource: ${resource}, holder: ${field === undefined ? 'name' : 'value'}${expiry} }`;
+  const parameters = type === 'zset' ? 'name, value, ttlMs' : field === undefined ? 'name' : 'name, value';
+  const body = conditions.length === 0 ? lock : `${conditions.join(' && ')} ? ${lock} : undefined`;
+  return `readEntry: (key, { ${parameters} }) => (${body}),`;
+}
+
+/**
+ * Returns the field of a hash whose value seems to identify the holder. Returns undefined if the fields' names differ
+ * from holder to holder, as in Redisson.
+ */
+function findHolderField(writes: readonly WrittenKey[]): string | undefined {
+  const valuesByField = new Map<string, Set<string>>();
+  for (const { name, value } of writes.flatMap(({ entries }) => entries))
+    valuesByField.set(name, (valuesByField.get(name) ?? new Set<string>()).add(value));
+  if (writes.every(({ entries }) => entries.length < valuesByField.size)) return undefined;
+  const varying = [...valuesByField].filter(([, values]) => values.size > 1);
+  const hasText = ([, values]: (typeof varying)[number]) =>
+    [...values].some((each) => Number.isNaN(Number(each)));
+  return (varying.find(hasText) ?? varying[0])?.[0];
+}
+
+function quote(text: string): string {
+  return /^[ -&(-[\]-~]*$/.test(text) ? `'${text}'` : JSON.stringify(text);
+}
