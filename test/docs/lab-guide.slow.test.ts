@@ -53,7 +53,7 @@ it("the guide's sample lock passes the lock tester once the guide's fix is appli
 it("the guide's adapter for a hash finds a late heartbeat", async () => {
   const { readEntry: _, ...adapter } = lockIn('hash field', { heartbeatTtls: 1.2 });
   const { errors } = await runSuite(new Function('adapter', `${HASH_ADAPTER} return hashAdapter;`)(adapter), {
-    seeds: 2,
+    seeds: 8,
   });
   expect(errors.exclusion).toBeInstanceOf(GuaranteeViolation);
 });
