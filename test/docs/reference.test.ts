@@ -15,6 +15,15 @@ it('has a page for every entry point in the exports of package.json', () => {
   expect(API_PAGES.flatMap(({ modules }) => modules).toSorted()).toEqual(exported);
 });
 
+it.each(API_PAGES.filter(({ minorTypes }) => minorTypes))(
+  '$file keeps a heading for each minor type, for links',
+  (page) => {
+    const text = readProjectFile(`docs/reference/${page.file}`);
+    for (const name of page.minorTypes?.match(/\w+/g) ?? []) expect(text).toContain(`\n### ${name}\n`);
+    expect(text.split('## Other types')[1]).not.toMatch(/^(```|\||####)/m);
+  },
+);
+
 /** The ways in which the source code names a variable. */
 const USES = [
   /\b(?:env|environment)(?:\(\))?\.([A-Z][A-Z\d_]+)\b/g,

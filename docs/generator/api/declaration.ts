@@ -21,6 +21,9 @@ const MAX_LINE_LENGTH = 90;
 /** The class names with which a `@throws` tag starts. */
 const ERROR_NAMES = /(?<=^(?:\w+(?:, | or ))*)(?!The\b)[A-Z]\w+/g;
 
+/** Matches up to the first full stop that ends a word outside a code span. */
+const FIRST_SENTENCE = /^(?:`[^`]*`|[^`])*?\.(?= |$)/;
+
 /** Lists the members that get a section of their own. */
 export function methodsOf(owner: DeclarationReflection): readonly DeclarationReflection[] {
   return owner.kindOf(ReflectionKind.TypeAlias) ? [] : shownMembersOf(owner).filter(isMethod);
@@ -62,6 +65,13 @@ export function describe(
     ...propertyExamples(declaration),
     definition && seeAlso(declaration, findNewLink),
   ];
+}
+
+/** Returns the first sentence of a minor type's description, and its deprecation. */
+export function describeBriefly({ comment }: DeclarationReflection): readonly string[] {
+  const [paragraph = ''] = summaryOf(comment).split('\n\n');
+  const [sentence = oneLine(paragraph)] = FIRST_SENTENCE.exec(oneLine(paragraph)) ?? [];
+  return [[sentence, ...deprecation(comment)].join(' ')];
 }
 
 export function describeFunction(declaration: DeclarationReflection, findLink: FindLink): readonly string[] {

@@ -9,6 +9,11 @@ export interface ApiPage {
   readonly modules: readonly string[];
   /** The declarations that get a top-level section, in order. All others follow, grouped by kind. Shared members are described where they first appear. */
   readonly main: readonly string[];
+  /**
+   * The types that users rarely write or read, separated by white space. The page only gives their first
+   * sentence, so don't list a type whose description states a limit.
+   */
+  readonly minorTypes?: string;
   /** Whether the introduction already describes the exported variables, so that only classes and types are listed. */
   readonly omitsVariables?: boolean;
 }
@@ -35,6 +40,10 @@ export const API_PAGES: readonly ApiPage[] = [
       'The `tidelock` entry point exports the embedded Redis: `Engine` for one server, `Cluster` for a Redis Cluster, and `ReplicaSet` for a\n' +
       'master with replicas and sentinels. For an introduction, read the [engine guide](../embedded/engine.md).',
     modules: ['index'],
+    minorTypes: `
+      Address CallReply ClusterAddress CommandName DroppedData Endpoint EngineConnection FunctionHits
+      IoredisCluster MasterConfig NodeAddress NodeRedisCluster Replies ServerHost Word
+    `,
     main: [
       'Engine',
       'EngineOptions',
@@ -58,6 +67,10 @@ export const API_PAGES: readonly ApiPage[] = [
       'The `tidelock/redlock` entry point exports distributed locks, fences and lock telemetry. For an introduction, read the\n' +
       '[guide to locks](../locks/locks.md).',
     modules: ['redlock'],
+    minorTypes: `
+      Attributes BunClient GlideClient LockProvider LockSpan NodeRedisClient OpenTelemetryApi TelemetryMeter
+      TelemetrySpan TelemetryTracer TelemetryValue TypedScript Uninferred Unsubscribe UpstashClient
+    `,
     main: ['Redlock', 'LockOptions', 'RedlockOptions', 'Lock', 'LockUnavailable', 'LockLost'],
   },
   {
@@ -67,6 +80,9 @@ export const API_PAGES: readonly ApiPage[] = [
       'The `tidelock/node-redlock` entry point has the API of the `redlock` package. For an introduction, read the\n' +
       '[migration guide](../migration/redlock.md).',
     modules: ['node-redlock'],
+    minorTypes: `
+      Callback CallbackClient ClientExecutionResult FullSettings LegacyCallback LockOwner
+    `,
     main: ['Redlock', 'Settings', 'Lock', 'ExecutionError'],
   },
   {
@@ -85,6 +101,14 @@ export const API_PAGES: readonly ApiPage[] = [
       'The `tidelock/lab` entry point tests lock libraries in a deterministic simulation with faults. For an introduction, read the\n' +
       '[guide to the lab](../test-tools/lab.md).',
     modules: ['lab'],
+    minorTypes: `
+      AssumptionBreach AssumptionName CallEvent CallFields CheckedRun CheckedViolation ClientDoor ClientFields
+      CompletePlan CompleteReplay ExploreFinding Failure FastCheckApi Finding GuaranteeResult GuaranteeTally
+      History HoldEvent InstanceEvent InstanceFields JudgedRun JudgedViolation KeyFields KnownLibrary LabEvent
+      LibraryTally LinkEvent LinkFields LockFields MisbehaviourEvent OutcomeEvent PhaseEvent PortContext
+      PortDoor ProcessEvent Progress PromiseName PromiseResult PromiseTally Replay ReplayCommand RunHeader
+      Safeguards ShrinkResult SplitByKind StillFails StoryLine TestRunner Timestamped
+    `,
     main: [
       'lockSafetySuite',
       'SuiteOptions',
@@ -104,6 +128,9 @@ export const API_PAGES: readonly ApiPage[] = [
       'The `tidelock/lint` entry point runs the Lua linter from your own code, and the default export of `tidelock/eslint` is the\n[ESLint plugin](../script-tools/lint.md#eslint). For the command line and the configuration file, read the\n' +
       '[guide to the linter](../script-tools/lint.md).',
     modules: ['lint', 'eslint'],
+    minorTypes: `
+      Edit FilePlace Fix Rule RuleName
+    `,
     main: ['lintScript', 'LintOptions', 'Finding', 'lintProject', 'LintProjectOptions', 'LintProjectResult'],
   },
   {
@@ -113,6 +140,9 @@ export const API_PAGES: readonly ApiPage[] = [
       'The `tidelock/scripts` entry point turns a Lua script into a function that works with any Redis client, and `tidelock/bundler`\nexports the plugins that import `.lua` files. `tidelock/webpack-loader` takes the same options. For an introduction, read the ' +
       '[guide to typed scripts](../script-tools/typed-scripts.md).',
     modules: ['scripts', 'bundler', 'webpack-loader', 'lua-loader'],
+    minorTypes: `
+      BufferReply EsbuildPlugin FilePart GlideBatch RollupPlugin ScriptPipeline
+    `,
     main: [
       'defineScript',
       'ScriptDefinition',
@@ -131,6 +161,9 @@ export const API_PAGES: readonly ApiPage[] = [
     title: 'Testing API',
     introduction: TESTING,
     modules: ['register', 'vitest', 'jest', 'ioredis', 'redis'],
+    minorTypes: `
+      VitePlugin
+    `,
     main: ['Servers', 'ServersOptions', 'StopOptions', 'ExtraOptions'],
     omitsVariables: true,
   },

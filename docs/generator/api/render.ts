@@ -8,6 +8,7 @@ import { anchorsOf, code, generatedNotice, joinBlocks } from '../markdown.ts';
 import { OptionTables } from '../option-tables.ts';
 import {
   describe,
+  describeBriefly,
   describeFunction,
   type FindLink,
   headingOf,
@@ -34,10 +35,20 @@ interface Section {
   readonly declaration?: DeclarationReflection;
   /** Methods of earlier sections that this declaration also has, and links to. */
   readonly sharedMethods?: readonly DeclarationReflection[];
+  /** The section's text, if it replaces the declaration's full description. */
+  readonly text?: readonly string[];
 }
 
 /** Fewer shared methods than this are described again, because a link would save little. */
 const MIN_LINKED_METHODS = 3;
+
+const MINOR_TYPES_HEADING: Section = {
+  level: 2,
+  heading: 'Other types',
+  text: [
+    "You will rarely need these. Your editor shows their members, from the package's type declarations.",
+  ],
+};
 
 /** The groups that follow the main declarations. A declaration is in the first group that fits. */
 const GROUPS: Readonly<Record<string, (declaration: DeclarationReflection) => boolean>> = {
@@ -68,9 +79,9 @@ export async function renderApiPages(): Promise<ReadonlyMap<string, string>> {
       return undefined;
     };
     const tables = new OptionTables();
-    const blocks = own.sections.flatMap(({ level, heading, declaration, sharedMethods = [] }) => [
+    const blocks = own.sections.flatMap(({ level, heading, declaration, sharedMethods = [], text }) => [
       `${'#'.repeat(level)} ${heading}`,
-      ...(declaration === undefined ? [] : describe(declaration, findLink, tables)),
+      ...(text ?? (declaration === undefined ? [] : describe(declaration, findLink, tables))),
       linksToMethods(sharedMethods, findLink),
     ]);
     const { file, title, introduction } = own.page;
@@ -98,16 +109,36 @@ function outline(
     .filter((each) => !main.includes(each) && !isTypeOfConstant(each, exported))
     .filter((each) => !(isUnexported(each) && described.has(each)))
     .toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
+  const minor = findMinorTypes(page, others);
   const printedMethods = new Map<string, DeclarationReflection>();
   const mainSections = main.flatMap((each) => sectionsOf(each, 2, printedMethods));
   const groupOf = (each: DeclarationReflection) => Object.keys(GROUPS).find((name) => GROUPS[name]?.(each));
   const groups = Object.keys(GROUPS).flatMap((heading) => {
     const sections = others
-      .filter((each) => groupOf(each) === heading)
+      .filter((each) => groupOf(each) === heading && !minor.includes(each))
       .flatMap((each) => sectionsOf(each, 3, printedMethods));
     return sections.length === 0 ? [] : [{ level: 2, heading }, ...sections];
   });
-  return [...mainSections, ...groups];
+  // A minor type keeps its heading, so that links to it work.
+  const minorSections = minor.map((each) => ({
+    level: 3,
+    heading: each.name,
+    declaration: each,
+    text: describeBriefly(each),
+  }));
+  return [...mainSections, ...groups, ...(minor.length === 0 ? [] : [MINOR_TYPES_HEADING, ...minorSections])];
+}
+
+/** A type without a description stays in its group, because only its definition says what it is. */
+function findMinorTypes(
+  { file, minorTypes = '' }: ApiPage,
+  declarations: readonly DeclarationReflection[],
+): readonly DeclarationReflection[] {
+  const names: readonly string[] = minorTypes.match(/\w+/g) ?? [];
+  const unknown = names.filter((name) => !declarations.some((each) => each.name === name));
+  if (unknown.length > 0)
+    throw new Error(`${file} has no type ${unknown.join(', ')}. Remove it from minorTypes in page.ts`);
+  return declarations.filter((each) => names.includes(each.name) && describeBriefly(each).join('') !== '');
 }
 
 /** A class's former name is exported both as a constant and as a type. The constant's section covers both. */
