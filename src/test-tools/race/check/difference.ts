@@ -20,7 +20,7 @@ export function compareEffects(own: Outcome, serial: Outcome): readonly Differen
   for (const name of new Set([...own.data.keys(), ...serial.data.keys()])) {
     const actual = own.data.get(name) ?? MISSING_KEY_SNAPSHOT;
     const expected = serial.data.get(name) ?? MISSING_KEY_SNAPSHOT;
-    if (actual.text !== expected.text || hasTtl(actual) !== hasTtl(expected))
+    if (!haveSameValue(actual, expected) || hasTtl(actual) !== hasTtl(expected))
       differences.push({ kind: 'key', name: name.replace(/^0 /, ''), actual, expected });
   }
   // Reports name the first difference, so certain writes come before possible ones.
@@ -31,6 +31,13 @@ export function compareEffects(own: Outcome, serial: Outcome): readonly Differen
     ...certain,
     ...compareWrites(own, serial, isPossibleWrite),
   ];
+}
+
+/** The members of a sorted set are in another order after their IDs have been renamed. Each includes its score. */
+function haveSameValue(one: KeySnapshot, other: KeySnapshot): boolean {
+  if (one.text === other.text) return true;
+  if (one.members === undefined || one.members.length !== other.members?.length) return false;
+  return one.type === other.type && subtract(one.members, other.members).length === 0;
 }
 
 function compareWrites(

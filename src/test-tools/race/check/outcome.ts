@@ -1,7 +1,7 @@
 /** The observable result of a schedule, which the default check compares with that of serial executions. */
 
 import { compareBytes } from '../../../base/bytes.ts';
-import type { RowChange } from '../database/row-changes.ts';
+import type { RowChange, SerialIds } from '../database/row-changes.ts';
 import { type FinalData, type KeySnapshot, readFinalData } from '../redis/final-data.ts';
 import { type Actor, isLastingWrite, type Step, type Write } from '../runtime/actor.ts';
 import type { GrantedLocks } from '../runtime/granted-locks.ts';
@@ -29,6 +29,9 @@ export interface Outcome {
   readonly refusalKinds: readonly RefusalKind[];
   readonly data: FinalData;
   readonly rowChanges: readonly RowChange[];
+  readonly serialIds: SerialIds;
+  /** Whether random IDs have been replaced by labels. */
+  readonly hasRandomIds: boolean;
   /** The published messages, and the calls to objects in the `steps` option. */
   readonly writes: readonly Write[];
   /** See `Execution.finishedCountAtTimeout`. */
@@ -63,7 +66,7 @@ export async function captureOutcome(
 ): Promise<Outcome> {
   const { actors, events } = execution;
   const steps = events.filter((event) => event.kind === 'step');
-  const rowChanges = await databases.readChanges();
+  const { rowChanges, serialIds } = await databases.readChanges();
   // Statements say less than rows do, so they only stand in for rows that couldn't be compared.
   const calls = actors
     .flatMap((actor) => actor.writes)
@@ -82,6 +85,8 @@ export async function captureOutcome(
     refusalKinds,
     data: new Map([...readFinalData(host.server)].filter(([name]) => !ignored.ignoresKey(name))),
     rowChanges,
+    serialIds,
+    hasRandomIds: false,
     writes: [...calls, ...possibleWrites, ...host.server.applicationMessages],
     finishedCountAtTimeout: execution.finishedCountAtTimeout,
     hasCrash: actors.some(({ hasCrashed }) => hasCrashed),

@@ -1,6 +1,6 @@
 /**
- * Makes outcomes comparable even if they contain random IDs. Each ID is replaced by a label for the caller that
- * generated it, so two IDs remain different.
+ * Makes outcomes comparable even if they contain random IDs. Each ID is replaced by a label of its own, which
+ * id-renaming.ts then matches with those of another outcome.
  *
  * IDs are learned: a word is random if it occurs at a position where two runs of one schedule had different words. That
  * covers the byte pools of `nanoid` and `uuid`, which can't be seeded. Seeded IDs need it too, because a caller that has
@@ -39,7 +39,7 @@ export class RandomIdMasker {
   hasUnclassifiedWords(outcomes: readonly Outcome[]): boolean {
     const all = this.#listUnstableWords(outcomes);
     const random = this.#findRandomWords(all);
-    return all.some(({ word }) => !random.has(word));
+    return all.some(({ word }) => !random.has(word) && !isSerialId(word, outcomes));
   }
 
   /** Compares the outcomes of two runs of one schedule. Returns whether it found a new position of IDs. */
@@ -58,7 +58,9 @@ export class RandomIdMasker {
       const hasData = (word: string) =>
         SHORT_OR_NUMERIC_WORD_PATTERN.test(word) ||
         listPossibleDataParts(word).some((part) => parts.has(part));
-      return this.#listUnstableWords(own).filter(({ word }) => !(isReseeded && hasData(word)));
+      return this.#listUnstableWords(own).filter(
+        ({ word }) => !(isReseeded && hasData(word)) && !isSerialId(word, own),
+      );
     };
     const [ones, twos] = [listCandidates(first, second), listCandidates(second, first)];
     for (const { word, positionSignature } of [...ones, ...twos])
@@ -91,7 +93,7 @@ export class RandomIdMasker {
         counts.set(caller, (counts.get(caller) ?? 0) + 1);
         labels.set(word, `<random ${caller < 0 ? '' : callerLetter(caller)}${counts.get(caller)}>`);
       }
-    return mapOutcomeValues(outcome, (text) =>
+    return mapOutcomeValues({ ...outcome, hasRandomIds: true }, (text) =>
       text.replace(WORD_PATTERN, (word) => labels.get(word) ?? (random.has(word) ? '<random>' : word)),
     );
   }
@@ -113,6 +115,11 @@ export class RandomIdMasker {
       }),
     );
   }
+}
+
+/** A running sequence makes its IDs differ between runs too, but they aren't random. */
+function isSerialId(word: string, outcomes: readonly Outcome[]): boolean {
+  return outcomes.some(({ serialIds }) => [...serialIds.labelsByTable.values()].some((ids) => ids.has(word)));
 }
 
 /**

@@ -12,6 +12,7 @@ import { isPossibleWrite, nameOfWrite } from '../runtime/actor.ts';
 import { isFault } from '../schedule/move.ts';
 import { compareEffects, type Difference, hasTtl } from './difference.ts';
 import { removePossibleMarks } from './fencing-tokens.ts';
+import { renameIds } from './id-renaming.ts';
 import { maskJobIds, type Outcome } from './outcome.ts';
 import { maskDelayedTimestamps } from './timestamps.ts';
 
@@ -93,7 +94,7 @@ export class SerialOutcomes {
     const views = [(outcome: Outcome) => outcome, ...(actual.jobIds.flat().length > 0 ? [maskJobIds] : [])];
     for (const view of views)
       for (const serial of this.outcomes) {
-        const match = this.#compare(...maskDelayedTimestamps(view(actual), view(serial)));
+        const match = this.#compare(view(actual), view(serial));
         if (match?.differences.length === 0 && match.toleratedDifferences.length === 0) return match;
         if (match !== undefined) matches.push(match);
       }
@@ -112,14 +113,14 @@ export class SerialOutcomes {
   /** Lists the matches with the serial executions that have the same results, the closest first. */
   compareWithEach(actual: Outcome): readonly SerialMatch[] {
     return this.outcomes
-      .flatMap((serial) => this.#compare(...maskDelayedTimestamps(actual, serial)) ?? [])
+      .flatMap((serial) => this.#compare(actual, serial) ?? [])
       .sort((a, b) => a.differences.length - b.differences.length);
   }
 
   /** Lists how the data and writes of an outcome differ from those of each serial execution of all its callers. */
   compareEffectsWithEach(actual: Outcome): readonly (readonly Difference[])[] {
     return this.outcomesWithMostCallers.map((each) => {
-      const [own, serial] = maskDelayedTimestamps(actual, each);
+      const [own, serial] = this.align(actual, each);
       return compareEffects(own, serial).filter(
         (difference) => this.#classifyAllowedDifference(difference, own, serial) !== 'certain',
       );
@@ -156,27 +157,32 @@ export class SerialOutcomes {
       .sort((a, b) => countCalls(a) - countCalls(b))[0];
   }
 
-  #compare(actual: Outcome, serialOutcome: Outcome): SerialMatch | undefined {
+  /** Makes two outcomes comparable. The first keeps its IDs, so that a report shows those of its own schedule. */
+  align(actual: Outcome, serial: Outcome): readonly [Outcome, Outcome] {
+    const [own, model] = maskDelayedTimestamps(actual, serial);
+    const findGroup = (caller: number) =>
+      this.#interchangeableCallers.findIndex((each) => each.includes(caller));
+    return [own, renameIds(model, own, findGroup)];
+  }
+
+  #compare(own: Outcome, serial: Outcome): SerialMatch | undefined {
+    // A call that has done none of its work may still have entered a fence.
+    const [actual, serialOutcome] =
+      own.hasCrash || countCalls(serial) < countCalls(own)
+        ? this.align(removePossibleMarks(own, serial), removePossibleMarks(serial, own))
+        : this.align(own, serial);
     const toleratedDifferences: ToleratedDifference[] = [];
     if (serialOutcome.startedDuringPendingTimer) toleratedDifferences.push({ kind: 'timer' });
     if (serialOutcome.hasOverlappingJobs) toleratedDifferences.push({ kind: 'jobs' });
     if (this.#timesOutLater(actual, serialOutcome)) toleratedDifferences.push({ kind: 'timeout' });
-    if (this.#mayHideLostUpdate(actual, serialOutcome)) toleratedDifferences.push({ kind: 'same change' });
+    if (this.#mayHideLostUpdate(actual, serial)) toleratedDifferences.push({ kind: 'same change' });
     for (const group of this.#interchangeableCallers) {
-      const own = this.#compareResults(actual, serialOutcome, group);
-      if (own === undefined) return undefined;
-      toleratedDifferences.push(...own);
+      const guesses = this.#compareResults(actual, serialOutcome, group);
+      if (guesses === undefined) return undefined;
+      toleratedDifferences.push(...guesses);
     }
     const differences: Difference[] = [];
-    // A call that has done none of its work may still have entered a fence.
-    const effects =
-      actual.hasCrash || countCalls(serialOutcome) < countCalls(actual)
-        ? compareEffects(
-            removePossibleMarks(actual, serialOutcome),
-            removePossibleMarks(serialOutcome, actual),
-          )
-        : compareEffects(actual, serialOutcome);
-    for (const difference of effects) {
+    for (const difference of compareEffects(actual, serialOutcome)) {
       const excuse = this.#classifyAllowedDifference(difference, actual, serialOutcome);
       if (excuse === undefined) differences.push(difference);
       else if (excuse === 'guess') toleratedDifferences.push({ kind: 'effect', difference });
@@ -186,8 +192,7 @@ export class SerialOutcomes {
 
   #mayHideLostUpdate({ staleWriter }: Outcome, serial: Outcome): boolean {
     if (staleWriter === undefined || serial.results[staleWriter] !== undefined) return false;
-    const hasSameEffects = (other: Outcome) =>
-      compareEffects(...maskDelayedTimestamps(other, serial)).length === 0;
+    const hasSameEffects = (other: Outcome) => compareEffects(...this.align(other, serial)).length === 0;
     return this.#outcomes.some((each) => each.results[staleWriter] !== undefined && hasSameEffects(each));
   }
 

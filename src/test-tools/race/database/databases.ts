@@ -12,6 +12,7 @@ import {
   type RowChange,
   RowDiffer,
   removeFenceRows,
+  type SerialIds,
 } from './row-changes.ts';
 import { createSqlStore } from './sql-store.ts';
 import { type DatabaseStore, formatRow, MAX_ROWS_PER_TABLE, type Tables } from './store.ts';
@@ -194,12 +195,13 @@ export class Databases {
     }
   }
 
-  async readChanges(): Promise<readonly RowChange[]> {
+  async readChanges(): Promise<{ readonly rowChanges: readonly RowChange[]; readonly serialIds: SerialIds }> {
     const all: RowChange[] = [];
+    const serialIds: SerialIds = { labelsByTable: new Map(), normalisedColumns: new Set() };
     for (const entry of this.#hasBaselines ? this.#entries : []) {
       entry.finalTables = entry.baselineTables && (await this.#readTables(entry));
       if (entry.baselineTables && entry.finalTables)
-        all.push(...entry.rowDiffer.findChanges(entry.baselineTables, entry.finalTables));
+        all.push(...entry.rowDiffer.findChanges(entry.baselineTables, entry.finalTables, serialIds));
       for (const table of this.#shouldCompareRows ? entry.rowDiffer.oversizedTables : [])
         if (!this.#ignored.ignoresTable(table))
           this.#setAside(
@@ -209,7 +211,7 @@ export class Databases {
     // Earlier outcomes list statements instead of rows, so they can't be compared with this one.
     this.#runtime.needsRestart ||= this.#shouldCompareRows && all.length > 0 && !this.hasSeenRowChange;
     this.hasSeenRowChange ||= all.length > 0;
-    return all.filter(({ table }) => !this.#ignored.ignoresTable(table));
+    return { rowChanges: all.filter(({ table }) => !this.#ignored.ignoresTable(table)), serialIds };
   }
 
   async #readTables(entry: TrackedDatabase): Promise<Tables | undefined> {

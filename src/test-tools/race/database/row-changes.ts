@@ -5,7 +5,7 @@
 import type { Row } from '../../intercept/database/query.ts';
 import { maskCurrentTimestamps } from '../runtime/format-value.ts';
 import { subtract } from '../runtime/multiset.ts';
-import { formatRow, MAX_ROWS_PER_TABLE, type Tables } from './store.ts';
+import { formatRow, MAX_ROWS_PER_TABLE, type Table, type Tables } from './store.ts';
 
 /** A row that has appeared (1) or disappeared (-1). An update is one of each. */
 export interface RowChange {
@@ -15,7 +15,15 @@ export interface RowChange {
   readonly values: Readonly<Record<string, string>>;
 }
 
-const NEW_ID_PLACEHOLDER = '"<new>"';
+/** The IDs that sequences have generated, as they are in one schedule. */
+export interface SerialIds {
+  /** Maps each ID to a label. A row from `setup` has the same label in every schedule, and a new row's begins with `<new`. */
+  readonly labelsByTable: Map<string, ReadonlyMap<string, string>>;
+  /** The serial columns and foreign keys, as `table.column`. Their values in a `RowChange` don't depend on the sequence. */
+  readonly normalisedColumns: Set<string>;
+}
+
+const UNKNOWN_ID_PLACEHOLDER = '"<new>"';
 export const FENCE_TABLE = 'tidelock_fences';
 const FENCE_COLUMNS = 'entered,entry,name,token';
 
@@ -25,8 +33,29 @@ export class RowDiffer {
   /** Each table's generated IDs after the first `setup`, in ascending order. */
   readonly #initialIdsByTable = new Map<string, readonly string[]>();
 
-  findChanges(before: Tables, after: Tables): readonly RowChange[] {
+  /** Each table's highest ID at the end of the previous schedule. */
+  readonly #previousIdByTable = new Map<string, number>();
+
+  /** @param serialIds receives the IDs of this database */
+  findChanges(before: Tables, after: Tables, serialIds: SerialIds): readonly RowChange[] {
     const ids = this.#mapIdsToFirstSchedule(before);
+    for (const [table, known] of ids) {
+      // Another database may have a table of the same name.
+      let name = table.replaceAll('"', '');
+      while (serialIds.labelsByTable.has(name)) name += "'";
+      const labels = new Map(
+        [...known].map(([id, first]) => [unquote(id), `<row ${name} ${unquote(first)}>`]),
+      );
+      const added = listOwnIds(table, after.get(table)).filter((id) => !known.has(id));
+      for (const [at, id] of [...added, ...this.#listVanishedIds(table, known, added)].entries()) {
+        labels.set(unquote(id), `<new ${name} ${at + 1}>`);
+        known.set(id, `"<new ${name} ${at + 1}>"`);
+      }
+      serialIds.labelsByTable.set(name, labels);
+    }
+    for (const [table, { idColumns }] of after)
+      for (const [column, source] of idColumns)
+        if (ids.has(source)) serialIds.normalisedColumns.add(`${table}.${column}`);
     return [...new Set([...before.keys(), ...after.keys()])].flatMap((table) => {
       const [old, current] = [before.get(table), after.get(table)];
       if (Math.max(old?.rows.length ?? 0, current?.rows.length ?? 0) > MAX_ROWS_PER_TABLE)
@@ -36,7 +65,7 @@ export class RowDiffer {
         const known = ids.get((current ?? old)?.idColumns.get(column) ?? '');
         return known === undefined || value === null
           ? formatRow(value)
-          : (known.get(formatRow(value)) ?? NEW_ID_PLACEHOLDER);
+          : (known.get(formatRow(value)) ?? UNKNOWN_ID_PLACEHOLDER);
       };
       const toChange = (countDelta: 1 | -1) => (row: Row) => {
         const values = Object.entries(row).map(([column, value]) => [column, showValue(column, value)]);
@@ -50,16 +79,29 @@ export class RowDiffer {
     });
   }
 
+  /** Lists the IDs that a running sequence has generated in this schedule for rows that were deleted or rolled back. Those after the last stored one are unknown. */
+  #listVanishedIds(
+    table: string,
+    existing: ReadonlyMap<string, string>,
+    added: readonly string[],
+  ): readonly string[] {
+    const [old, stored] = [[...existing.keys()].map(toNumber), added.map(toNumber)];
+    const previous = this.#previousIdByTable.get(table) ?? Number.POSITIVE_INFINITY;
+    const last = stored.at(-1);
+    if (last === undefined) return [];
+    this.#previousIdByTable.set(table, last);
+    if (previous >= stored[0]!) return [];
+    const length = Math.min(last - Math.max(previous, ...old) - 1, MAX_ROWS_PER_TABLE);
+    const generated = Array.from({ length }, (_, at) => String(last - length + at));
+    return subtract(generated, stored.map(String));
+  }
+
   /** For each table that generates IDs, maps the IDs of its existing rows to those of the first schedule. */
-  #mapIdsToFirstSchedule(tables: Tables): ReadonlyMap<string, ReadonlyMap<string, string>> {
-    const maps = new Map<string, ReadonlyMap<string, string>>();
-    for (const [name, { rows, idColumns }] of tables) {
-      const [column] = [...idColumns].find(([, source]) => source === name) ?? [];
-      if (column === undefined || rows.length > MAX_ROWS_PER_TABLE) continue;
-      const ids = rows
-        .map((row) => row[column])
-        .sort((a, b) => Number(a) - Number(b))
-        .map(formatRow);
+  #mapIdsToFirstSchedule(tables: Tables): ReadonlyMap<string, Map<string, string>> {
+    const maps = new Map<string, Map<string, string>>();
+    for (const [name, table] of tables) {
+      if (findIdColumn(name, table) === undefined || table.rows.length > MAX_ROWS_PER_TABLE) continue;
+      const ids = listOwnIds(name, table);
       const first = this.#initialIdsByTable.get(name) ?? ids;
       this.#initialIdsByTable.set(name, first);
       // If rows pile up, count from the end, because the callers work on those that `setup` has just added.
@@ -70,6 +112,27 @@ export class RowDiffer {
     }
     return maps;
   }
+}
+
+function findIdColumn(name: string, table: Table | undefined): string | undefined {
+  return [...(table?.idColumns ?? [])].find(([, source]) => source === name)?.[0];
+}
+
+/** Lists the IDs of a table's rows as JSON, in ascending order. */
+function listOwnIds(name: string, table: Table | undefined): readonly string[] {
+  const column = findIdColumn(name, table) ?? '';
+  return (table?.rows ?? [])
+    .map((row) => row[column])
+    .sort((a, b) => Number(a) - Number(b))
+    .map(formatRow);
+}
+
+function unquote(json: string): string {
+  return json.replaceAll('"', '');
+}
+
+function toNumber(json: string): number {
+  return Number(unquote(json));
 }
 
 /**

@@ -65,7 +65,10 @@ function listResults({ results, resultDetails }: Outcome, path: FieldPath = []):
 }
 
 export function describeResults(actual: Outcome, serial: SerialOutcomes): string {
-  const [found, expected] = contrastResults(actual, serial.outcomesWithMostCallers);
+  const [found, expected] = contrastResults(
+    actual,
+    serial.outcomesWithMostCallers.map((each) => serial.align(actual, each)[1]),
+  );
   return `the calls returned ${found}, but one at a time they return ${expected}`;
 }
 

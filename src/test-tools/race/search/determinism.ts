@@ -1,6 +1,7 @@
 /** Compares two runs of the same schedule, and explains what to do if they differ. */
 
 import { compareEffects } from '../check/difference.ts';
+import { renameIds } from '../check/id-renaming.ts';
 import type { Outcome } from '../check/outcome.ts';
 import type { Databases } from '../database/databases.ts';
 import { callerLetter, type Step } from '../runtime/actor.ts';
@@ -27,7 +28,8 @@ export function findDifference(first: Run, second: Run, detail: 'names' | 'value
   return undefined;
 }
 
-export function findOutcomeDifference(first: Outcome, second: Outcome): string | undefined {
+export function findOutcomeDifference(first: Outcome, rerun: Outcome): string | undefined {
+  const second = renameIds(rerun, first);
   const caller = first.results.findIndex((result, at) => result !== second.results[at]);
   if (caller >= 0)
     return `caller ${callerLetter(caller)} returned ${quote(first.results[caller])} and then ${quote(second.results[caller])}`;

@@ -8,6 +8,7 @@
  * 2007).
  */
 
+import { renameIds } from '../check/id-renaming.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
 import { losesLock, type Move } from '../schedule/move.ts';
 import type { ReplayCode } from '../schedule/replay-code.ts';
@@ -264,7 +265,8 @@ export class Explorer {
     const outcomes = one && other && findOutcomeDifference(one, other);
     if (one && other && outcomes) {
       const hasLearned =
-        randomIdMasker.learnRandomIds([one], [other]) || nondeterminismMasker.learnUnstableParts(one, other);
+        randomIdMasker.learnRandomIds([one], [other]) ||
+        nondeterminismMasker.learnUnstableParts(one, renameIds(other, one));
       if (!hasLearned) throw createNondeterminismError(outcomes, { isOnlyValues: true });
     } else if (!this.#options.hasStableValues || findDifference(first, second, 'values') === undefined)
       return;
@@ -512,7 +514,8 @@ export class Explorer {
   #repeatsOutcome({ outcome: first }: Run, { outcome: second }: Run): boolean {
     if (first === undefined || second === undefined) return false;
     if (findOutcomeDifference(first, second) === undefined) return true;
-    if (this.#runner.nondeterminismMasker.learnUnstableCalls(first, second)) throw new RestartSearch();
+    if (this.#runner.nondeterminismMasker.learnUnstableCalls(first, renameIds(second, first)))
+      throw new RestartSearch();
     return false;
   }
 

@@ -4,9 +4,9 @@
  * still. A number that only depended on the time is then the same in all of them.
  */
 import { compareEffects } from '../check/difference.ts';
+import { renameIds } from '../check/id-renaming.ts';
 import { listOutcomeValues, type Outcome } from '../check/outcome.ts';
 import type { SerialMatch, SerialOutcomes } from '../check/serial-outcomes.ts';
-import { maskDelayedTimestamps } from '../check/timestamps.ts';
 import type { Execution } from '../schedule/execution.ts';
 import type { Runner, RunScope } from './runner.ts';
 
@@ -47,7 +47,7 @@ export class WaitingTimeCheck {
     const storesOtherTimes =
       original !== undefined &&
       `${actual.callDurationsMs.toSorted()}` === `${original.callDurationsMs.toSorted()}` &&
-      compareEffects(...maskDelayedTimestamps(actual, original)).some(({ kind }) => kind !== 'write');
+      compareEffects(...serial.align(actual, original)).some(({ kind }) => kind !== 'write');
     return storesOtherTimes ? undefined : { outcome, serialOutcomes, match };
   }
 
@@ -61,7 +61,9 @@ export class WaitingTimeCheck {
       return isPossible ? move : undefined;
     };
     const run = await runtime.withFrozenClock(() => this.#runner.run(this.#scope, { choose }));
-    return run.outcome && describeShape(run.outcome) === describeShape(outcome) ? run.outcome : outcome;
+    return run.outcome && describeShape(renameIds(run.outcome, outcome)) === describeShape(outcome)
+      ? run.outcome
+      : outcome;
   }
 }
 
