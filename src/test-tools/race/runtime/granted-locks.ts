@@ -92,6 +92,12 @@ export class GrantedLocks {
     return this.grants.some((each) => each.actor === actor && !each.lock.isReleased);
   }
 
+  /** Lets the next holder of a released lock go ahead without waiting for the reply to the release, as it would in another process. */
+  leaveLocalQueues(actor: Actor): void {
+    for (const grant of this.clientGrants)
+      if (grant.actor === actor && grant.lock.isReleased) grant.lock.leaveLocalQueue();
+  }
+
   beginSchedule(): void {
     // A client that has released a contended lock lets others go first for a few milliseconds. The clock now goes back, so a
     // long-lived client would still do that in this schedule.

@@ -444,6 +444,8 @@ export class Execution {
           : actor.readyOperations.find((each) => each.queueOwner === queueOwner);
       if (step.continuationReason === 'lock' && next?.lockRole === undefined) break;
     }
+    if (isReplyDeferred && step.operations[0]?.releasedLock !== undefined)
+      runtime.locks.leaveLocalQueues(actor);
     runtime.locks.protocol = undefined;
     step.grantedKeys = runtime.locks.grants.slice(grantCount).flatMap(({ keys }) => keys);
     if (move.fault === undefined && !delaysReply(move)) await this.#releaseOnOtherServers(step);
