@@ -25,7 +25,7 @@ import {
   listBlindSpots,
   type SearchCaveats,
 } from './report/coverage.ts';
-import { adviseOnIgnoring, describeLostLock } from './report/lost-lock.ts';
+import { adviseOnFencing, adviseOnIgnoring, describeLostLock } from './report/lost-lock.ts';
 import { formatRaceHeadline, RaceFound } from './report/race-found.ts';
 import { buildTable, type Table } from './report/row.ts';
 import { drawSchedule } from './report/schedule-svg.ts';
@@ -152,6 +152,7 @@ async function exploreInSandbox(options: ExploreOptions, exploreCallStack: strin
   const sandbox = await Sandbox.open({
     hasReplica,
     losesLocks: faults.includes('lost lock') || losesLock(code?.moves ?? []),
+    expiresKeys: faults.includes('expiry'),
     ignored: new IgnoredData(options.ignore ?? []),
     sharesClient,
     environment: applicationEnv(),
@@ -341,6 +342,7 @@ async function createRaceFound(run: Run, schedule: string, context: ReportContex
     formatTable(table),
     advice ?? [],
     reproduction,
+    adviseOnFencing(run) ?? [],
   ]
     .flat()
     .join('\n\n');

@@ -26,6 +26,7 @@ function interceptQueries({ exports }: LoadedModule, router: QueryRouter, patche
       return router.send({
         database: toDatabase(owner ?? this),
         connection: this,
+        soleConnection: owner ?? this,
         text: [sql].flat().reduce((text, part, at) => `${text}$${at}${part}`),
         values: typeof sql === 'string' ? rest[0] : rest,
         run: async () => method.call(this, sql, ...rest),
@@ -47,6 +48,7 @@ function interceptQueries({ exports }: LoadedModule, router: QueryRouter, patche
         return router.send({
           database,
           connection: undefined,
+          soleConnection: this,
           text: 'transaction',
           isWrite: false,
           isInTransaction: true,

@@ -16,6 +16,7 @@ interface Options {
   readonly port: readonly number[];
   readonly path?: string | false;
   readonly database: string;
+  readonly max: number;
 }
 
 /** Sends a query to the pool, or to the connection of a transaction. It has `options` since version 4. */
@@ -106,6 +107,7 @@ function interceptQuery(
     .send({
       ...target,
       connection: isOnPool ? undefined : handler,
+      soleConnection: handler.options?.max === 1 ? handler.options : undefined,
       isInTransaction: !isOnPool,
       text: query.strings.reduce((text, part, at) => `${text}$${at}${part}`),
       // A fragment is a promise, whose contents the report can't show.

@@ -44,6 +44,8 @@ export interface Query extends Statement {
   readonly isWrite?: boolean;
   /** The connection, or undefined if the driver has yet to pick one from its pool. */
   readonly connection: object | undefined;
+  /** Set if the client can only ever have one connection. It is the same object for all of that client's queries. */
+  readonly soleConnection?: object | undefined;
   /** The connection's socket, if the driver reveals it. */
   readonly socket?: object | undefined;
   /** Set if the driver knows that the query is part of a transaction. */

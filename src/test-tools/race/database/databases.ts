@@ -5,6 +5,7 @@ import type { Database, Statement } from '../../intercept/database/query.ts';
 import { Actor } from '../runtime/actor.ts';
 import type { IgnoredData } from '../runtime/ignored-data.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
+import { ConnectionUse } from './connection-use.ts';
 import { createMongoStore } from './mongo-store.ts';
 import {
   findUnresetChanges,
@@ -54,6 +55,7 @@ export class Databases {
   readonly unhookedDrivers = new Set<string>();
   /** The tables and columns that `setup` hasn't reset. */
   readonly leakedTablesAndColumns = new Set<string>();
+  readonly connectionUse = new ConnectionUse();
   hasSeenRowChange = false;
   readonly #runtime: RaceRuntime;
   readonly #shouldRestore: boolean;
@@ -171,6 +173,7 @@ export class Databases {
 
   /** Call this after `setup`. */
   async readBaselines(): Promise<void> {
+    this.connectionUse.beginSchedule();
     if (!this.#shouldCompareRows && this.#scheduleCount++ >= MAX_SETUP_CHECK_SCHEDULES) return;
     this.#hasBaselines = true;
     for (const entry of this.#entries) {

@@ -54,6 +54,8 @@ export interface KeyAccess {
   readonly hasExisted: boolean;
   /** Whether the request could write, and has looked at the key before it created it. */
   isTested: boolean;
+  /** Whether a command would write to the key even if it exists. */
+  mayOverwrite: boolean;
 }
 
 export function resourceName({ db, key }: KeyLocation): string {
@@ -125,9 +127,11 @@ export class RedisServer {
         location,
         hasExisted: exists,
         isTested: false,
+        mayOverwrite: false,
       };
       this.#accessByKey.set(resourceName(location), access);
       access.isTested ||= tests && exists === access.hasExisted;
+      access.mayOverwrite ||= (command.mask & FLAGS.write) !== 0 && !createsOnlyIfMissing(command, argv);
     }
   }
 

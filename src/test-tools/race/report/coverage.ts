@@ -16,9 +16,11 @@ const NO_WRITES_WARNING =
   'no caller changed anything in any schedule, so they may never reach the code that you want to test. Check the rows that `setup` creates. If they have to be due, date them a minute back, because `Date` stands still while the clock of the database runs on';
 const OWN_ENGINE_ERROR =
   "Nothing was checked: your Redlock uses an `Engine`, which the explorer can't reset or take a lock from. In this test, pass it `new Redis(engine.ioredis())` or another Redis client instead";
+const ONE_CONNECTION_WARNING =
+  "the callers' transactions all shared one database connection, so they couldn't overlap as they would in production. The pool needs at least two connections. PGlite only has one, so use a PostgreSQL server for this test";
 const LOST_LOCK_WARNINGS = {
   'no loss':
-    "no caller lost a lock, because none ran a step or slept while it held one. A lock is one of tidelock's, or a key that two callers create with `NX` or a script, and delete before they return. If yours is left to expire, use the `expiry` fault",
+    "no caller lost a lock, because none was recognised, or none was held during a step or a sleep. A lock is one of tidelock's, or a key that two callers create with `NX` or a script, and that its owner deletes, or gives a TTL and later overwrites",
   'no successor':
     'nobody took over a lock while the caller that had lost it was still working. Add a caller that has to wait for the same lock',
   'taken over': undefined,
@@ -74,14 +76,17 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
     coverage.collision && describeCollision(coverage.collision),
     ...listBlindSpots(runner),
     runner.callerFailures.coverageWarning,
+    describeExpiringGates(runner),
+    losesLocks &&
+      coverage.sweep?.isFinished !== false &&
+      runtime.locks.coverage === 'taken over' &&
+      databases.connectionUse.isSingle &&
+      ONE_CONNECTION_WARNING,
     !databases.isEmpty && !databases.hasSeenRowChange && !runner.hasWritten && NO_WRITES_WARNING,
   ].filter((each) => typeof each === 'string');
   const unshared = describeUnsharedData(runner);
   const reason = explainNothingChecked(runner, coverage) ?? (runner.usesDefaultCheck ? unshared : undefined);
-  const lockGap =
-    losesLocks && !stoppedBeforeTakeover(runner, coverage)
-      ? [LOST_LOCK_WARNINGS[runtime.locks.coverage] ?? []].flat()
-      : [];
+  const lockGap = losesLocks && !stoppedBeforeTakeover(runner, coverage) ? describeLockGap(runner) : [];
   if (reason !== undefined)
     throw new Error(
       [
@@ -106,6 +111,30 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
       sweepSummary: summariseSweep(coverage.sweep),
     };
   return { incompleteReasons: [...lockGap, budgetGap, ...blindSpots], warnings };
+}
+
+function describeLockGap({ sandbox: { runtime, keyLocks } }: Runner): readonly string[] {
+  const warning = LOST_LOCK_WARNINGS[runtime.locks.coverage];
+  if (warning === undefined) return [];
+  const names = keyLocks.lookalikes.map(({ name }) => name);
+  if (names.length === 0) return [warning];
+  return [
+    `${warning}. ${names.length === 1 ? 'This key' : 'These keys'} looked like one: ${formatTruncatedList(names)}. ` +
+      'If your lock is left to expire, use the `expiry` fault, and assert in `finally` that the work was done once',
+  ];
+}
+
+/** A key can expire between serial calls too, so the default check accepts work that is done twice. */
+function describeExpiringGates({ sandbox, scenario, usesDefaultCheck }: Runner): string | undefined {
+  if (!scenario.faults.includes('expiry') || !usesDefaultCheck) return undefined;
+  const gates = sandbox.keyLocks.lookalikes.filter(
+    ({ name, isGate }) => isGate && !scenario.isCacheKey?.(name),
+  );
+  if (gates.length === 0) return undefined;
+  return (
+    `the work may run twice if ${formatTruncatedList(gates.map(({ name }) => name))} expires early, and the default check can't tell. ` +
+    'Assert in `finally` that the work was done once. If the key is a cache entry, list it in `cacheKeys`'
+  );
 }
 
 function describeRepeatedCalls({ repeatedCalls }: Runner): string | undefined {
@@ -165,6 +194,9 @@ function explainNothingChecked(runner: Runner, coverage: SearchCoverage): string
     );
   if (stoppedBeforeTakeover(runner, coverage))
     return `the budget ran out after ${budget.scheduleCount} schedules, before any caller took over a lost lock. Raise ${describeExhaustedLimit(budget)}`;
+  const { passedCount = 0, essentialCount = 0 } = coverage.sweep ?? {};
+  if (passedCount < essentialCount && coverage.preemptionBound < TAKEOVER_PREEMPTIONS)
+    return `the budget ran out after the lock had been taken away before only ${passedCount} of a caller's ${essentialCount} writes. Raise ${describeExhaustedLimit(budget)}`;
   if (
     coverage.hasInterleaved ||
     coverage.sweep?.passedCount ||

@@ -6,7 +6,9 @@ import { FENCE_TABLE } from '../database/row-changes.ts';
 import { callerLetter, isLastingWrite, type Step } from '../runtime/actor.ts';
 import { findCallSite, type SourceMapper } from '../runtime/call-site.ts';
 import { createKeyMatcher, unquoteTable } from '../runtime/ignored-data.ts';
+import { losesLock } from '../schedule/move.ts';
 import type { Run } from '../search/runner.ts';
+import { differsOnlyInResults } from '../search/sweep.ts';
 import { quote, toKeyPattern } from './advice.ts';
 import { excerpt } from './excerpt.ts';
 import { formatList, subjectOf } from './mismatch.ts';
@@ -14,6 +16,9 @@ import { describeRequest } from './row.ts';
 
 /** Matches the parts of a key that differ between callers or runs: words with a digit, such as IDs and time windows. */
 const KEY_VARIABLE_PATTERN = /(?<=\W)\w*\d.*/s;
+
+const FENCE_ADVICE =
+  'A fence rejects the writes of a caller that has lost its lock: see node_modules/tidelock/docs/locks/fencing.md';
 
 export function describeLostLock(run: Run, mapper: SourceMapper): string | undefined {
   const { events, problem } = run;
@@ -53,6 +58,14 @@ export function describeLostLock(run: Run, mapper: SourceMapper): string | undef
   ]
     .filter(Boolean)
     .join('\n');
+}
+
+/** Points to the fence if a lost lock has damaged data. It wouldn't help against a wrong result, or a caller that hangs. */
+export function adviseOnFencing(run: Run): string | undefined {
+  const isDamage =
+    run.problem?.kind === 'invariant' ||
+    (run.problem?.kind === 'not serializable' && !differsOnlyInResults(run));
+  return isDamage && losesLock(run.moves) ? FENCE_ADVICE : undefined;
 }
 
 /** Lists the application's writes that weren't rolled back. */

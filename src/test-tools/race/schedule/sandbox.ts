@@ -44,6 +44,7 @@ interface SandboxOptions extends HostOptions, DatabaseOptions {
   readonly environment: NodeJS.ProcessEnv;
   readonly nowMs: number;
   readonly losesLocks: boolean;
+  readonly expiresKeys: boolean;
   /** The directories in which the test's packages are looked for, besides the working directory. */
   readonly packageSearchDirectories: readonly string[];
 }
@@ -89,7 +90,7 @@ export class Sandbox {
     this.keyLocks = new KeyLocks(runtime, this.host.server, this.lockSteps);
     this.ignored = options.ignored;
     runtime.locks.canBeLost = options.losesLocks;
-    if (options.losesLocks)
+    if (options.losesLocks || options.expiresKeys)
       this.host.server.onKeyAccesses = (accesses) =>
         this.keyLocks.recordRequest(
           accesses.filter(({ location }) => !this.ignored.ignoresKey(resourceName(location))),

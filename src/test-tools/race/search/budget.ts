@@ -8,12 +8,14 @@ const WORK_COSTS = { run: 6, move: 1, query: 5, script: 2, connection: 6 };
 const DEFAULT_WORK_BUDGET = 60_000;
 /** A critical section is interleaved once for each caller, each kind of loss and each step at which it may occur. */
 const LOST_LOCK_BUDGET_FACTOR = 5;
+/** The fraction of the budget at which the systematic search stops. Random schedules get the rest. */
+export const SYSTEMATIC_BUDGET_FRACTION = 0.7;
 /** How long before its runner would abort a test the search stops. */
 const TIMEOUT_MARGIN_MS = 700;
 /** Beyond this, a search only takes half of the time that its test has left, because another search may follow. */
 const TYPICAL_TEST_TIMEOUT_MS = 5_000;
-/** Later schedules may be this much faster than the first ones, once V8 has optimised the code. */
-const WARM_UP_SPEED_UP = 3;
+/** The fraction of its test's timeout that a search may use for the schedules without which it would fail. */
+const ESSENTIAL_TIMEOUT_FRACTION = 0.9;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
 interface Limits {
@@ -34,6 +36,7 @@ export class Budget {
   readonly #maxSchedules: number;
   readonly #maxWork: number;
   readonly #deadlineSeconds: number;
+  readonly #essentialDeadlineSeconds: number;
   #spentWork = 0;
   #refunded = { schedules: 0, work: 0 };
   readonly #createdAt = hrtime();
@@ -50,6 +53,10 @@ export class Budget {
       Math.min(timeoutMs, TYPICAL_TEST_TIMEOUT_MS) - TIMEOUT_MARGIN_MS,
     );
     this.#deadlineSeconds = isDefault ? allowedMs / 1000 : UNLIMITED;
+    this.#essentialDeadlineSeconds = Math.max(
+      this.#deadlineSeconds,
+      (timeoutMs * ESSENTIAL_TIMEOUT_FRACTION) / 1000,
+    );
   }
 
   spend({ moves, events }: Pick<Execution, 'moves' | 'events'>, connections: number): void {
@@ -80,14 +87,9 @@ export class Budget {
     }
   }
 
-  /** Whether this many more schedules could fit the default budget and the test's timeout. */
+  /** Whether this many more schedules could fit the default budget. The machine's speed plays no part. */
   mayFit(schedules: number): boolean {
-    const factor = schedules / this.scheduleCount;
-    const secondsLeft = this.#deadlineSeconds - secondsSince(this.#createdAt);
-    return (
-      factor * this.#spentWork <= this.#maxWork &&
-      factor * secondsSince(this.#firstScheduleStartedAt) <= WARM_UP_SPEED_UP * secondsLeft
-    );
+    return (schedules / this.scheduleCount) * this.#spentWork <= this.#maxWork;
   }
 
   /** The number of schedules that still fit, if they cost as much as the earlier ones. */
@@ -111,6 +113,14 @@ export class Budget {
       this.#deadlineSeconds - secondsSince(this.#createdAt),
     ];
     return Math.min(...left) * 1000 < -TIMEOUT_MARGIN_MS / 2;
+  }
+
+  /** Like `isExhausted`, for schedules without which the test fails. They may use nearly all of its timeout. */
+  isExhaustedForEssentials(): boolean {
+    return (
+      this.isExhausted() &&
+      (this.#spentFraction >= 1 || secondsSince(this.#createdAt) >= this.#essentialDeadlineSeconds)
+    );
   }
 
   /** Whether the given fraction of the budget has been used. An infinite fraction never is. */

@@ -12,6 +12,7 @@ import { renameIds } from '../check/id-renaming.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
 import { losesLock, type Move } from '../schedule/move.ts';
 import type { ReplayCode } from '../schedule/replay-code.ts';
+import { SYSTEMATIC_BUDGET_FRACTION } from './budget.ts';
 import { ContextBoundedSearch, DivergenceError } from './context-bounding.ts';
 import {
   checkRowsAreReset,
@@ -49,9 +50,8 @@ import {
 /** With more callers than this, the search first tries the callers two at a time. */
 const MAX_CALLERS_WITHOUT_PAIRS = 3;
 const MAX_PAIR_PREEMPTIONS = 2;
-/** The fractions of the budget at which the pairwise and the systematic search stop. Random schedules get the rest. */
+/** The fraction of the budget at which the pairwise search stops. */
 const PAIR_BUDGET_FRACTION = 0.5;
-const SYSTEMATIC_BUDGET_FRACTION = 0.7;
 /** The number of preemptions up to which a complete search covers races on shared variables, by default. */
 export const SHARED_MEMORY_PREEMPTION_BOUND = 2;
 /** The fraction of the budget up to which the search goes beyond that bound. */

@@ -16,12 +16,16 @@ const START = '';
 export class InterleavingCounter {
   /** For each caller that may lose its lock, a lattice for each resource. */
   readonly #lattices = [new Map<string, Lattice>(), new Map<string, Lattice>()];
+  readonly #successorStepCounts: number[] = [];
 
   add({ events }: Run): void {
     const loss = events.find((event) => event.kind === 'lost lock');
     if (loss === undefined || loss.isNoticed) return;
     const steps = events.filter(
       (event): event is Step => event.kind === 'step' && !event.operations[0]?.lockRole,
+    );
+    this.#successorStepCounts.push(
+      steps.filter(({ actor, isUnderLock }) => actor.index !== loss.caller && isUnderLock).length,
     );
     for (const resource of new Set(steps.flatMap(({ footprint }) => [...footprint.writes]))) {
       const lattices = this.#lattices[loss.caller]!;
@@ -32,6 +36,12 @@ export class InterleavingCounter {
         steps.filter(({ footprint }) => footprint.writes.has(resource)),
       );
     }
+  }
+
+  /** The average number of steps under the lock after a takeover. It is low if the successor finds that the work has been claimed. */
+  get successorStepCount(): number {
+    const counts = this.#successorStepCounts;
+    return counts.reduce((sum, count) => sum + count, 0) / Math.max(1, counts.length);
   }
 
   count(): number {

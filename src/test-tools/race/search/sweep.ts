@@ -5,7 +5,9 @@
  * finds nearly all such bugs in a linear number, but proves nothing about other schedules.
  */
 
+import { isLastingWrite } from '../runtime/actor.ts';
 import { callerOfMove, isPlainStep, type Move, pickDefaultMove } from '../schedule/move.ts';
+import { SYSTEMATIC_BUDGET_FRACTION } from './budget.ts';
 import type { ContextBoundedSearch } from './context-bounding.ts';
 import { InterleavingCounter } from './interleaving-counter.ts';
 import { followPlan, type Run, type Runner, type Strategy } from './runner.ts';
@@ -14,8 +16,11 @@ import { followPlan, type Run, type Runner, type Strategy } from './runner.ts';
 const MAX_SHORT_SECTION_STEPS = 6;
 /** Even a section in one transaction has about this many orders for each step, because a query can block at any of them. */
 const SIMPLE_ORDERS_PER_STEP = 4;
-/** The search of shared variables varies each of those orders further. This is below the number for any section that we measured. */
-const SCHEDULES_PER_SIMPLE_ORDER = 20;
+/**
+ * The search of shared variables varies each of those orders further. It also pairs each loss with each step of the successor,
+ * whether or not they conflict. These factors stay below the schedules of every section that we measured.
+ */
+const SHARED_MEMORY_SCHEDULES = { perSimpleOrder: 5, perLoss: 55, perLossAndSuccessorStep: 9 };
 
 /** The search without a loss covers one preemption, and then tries this many schedules with two. */
 const MAX_DEEPER_FAULT_FREE_RUNS = 50;
@@ -26,6 +31,8 @@ export interface SweepCoverage {
   readonly isFinished: boolean;
   readonly passedCount: number;
   readonly plannedCount: number;
+  /** The number of schedules, at the start of the sweep, that take the lock away before each of one caller's writes. */
+  readonly essentialCount: number;
   /** The number of points at which the longer critical section can lose its lock. */
   readonly stepCount: number;
   readonly lockNames: readonly string[];
@@ -33,6 +40,7 @@ export interface SweepCoverage {
   readonly areCallersAlike: boolean;
   /** About how many orders the conflicting steps have after a loss. */
   readonly interleavingCount: number;
+  readonly successorStepCount: number;
   /** Whether a caller takes several locks, or has steps outside its lock. */
   readonly mayFailWithoutLoss: boolean;
   /** Whether the budget ran out before the search without a loss had reached `FAULT_FREE_PREEMPTION_BOUND`. */
@@ -41,8 +49,12 @@ export interface SweepCoverage {
 
 interface SerialRun extends Run {
   readonly first: number;
-  /** Before each move: the possible moves, and how many locks had been granted. */
-  readonly points: readonly { readonly choices: readonly Move[]; readonly grantCount: number }[];
+  /** Before each move: the possible moves, and how many locks had been granted and events recorded. */
+  readonly points: readonly {
+    readonly choices: readonly Move[];
+    readonly grantCount: number;
+    readonly eventCount: number;
+  }[];
   readonly lockNames: readonly string[];
 }
 
@@ -64,13 +76,20 @@ export async function sweep(
     return undefined;
   const [a, b] = [await runSerially(runner, 0), await runSerially(runner, 1)];
   const areIdentical = scenario.firstIdenticalCallerIndexes[1] === 0;
-  const plans = [...listPlans(a, b), ...(areIdentical ? [] : listPlans(b, a))];
+  const pairs = [[a, b] as const, ...(areIdentical ? [] : [[b, a] as const])];
+  const beforeWrites = pairs.map(([run, mirror]) =>
+    listLossesBeforeWrites(run).map((prefix) => continueWith(prefix, () => mirror.first)),
+  );
+  const plans = [...beforeWrites.flat(), ...pairs.flatMap(([run, mirror]) => listPlans(run, mirror))];
+  const essentialCount = beforeWrites.find(({ length }) => length > 0)?.length ?? 0;
+  const isExhausted = (at: number) =>
+    at < essentialCount ? budget.isExhaustedForEssentials() : budget.isExhausted();
   const counter = new InterleavingCounter();
   // Callers can also fail without a loss: by taking two locks in opposite orders, or in their steps outside a lock.
   let mayFailWithoutLoss = [a, b].some(({ points }) => points.at(-1)?.grantCount !== 2);
   let passedCount = 0;
   let wrongResult: Run | undefined;
-  for (; passedCount < plans.length && !budget.isExhausted(); passedCount++) {
+  for (; passedCount < plans.length && !isExhausted(passedCount); passedCount++) {
     const run = await check(await runner.run(allCallersScope, plans[passedCount]!));
     // Damaged data makes the better report, but a wrong result still fails the test.
     if (differsOnlyInResults(run)) wrongResult ??= run;
@@ -85,10 +104,12 @@ export async function sweep(
         passedCount === plans.length && (!mayFailWithoutLoss || faultFreeSearch.preemptionBound >= 1),
       passedCount,
       plannedCount: plans.length,
+      essentialCount,
       stepCount: Math.max(listLosses(a, 0).length, listLosses(b, 1).length),
       lockNames: a.lockNames.length > 0 ? a.lockNames : b.lockNames,
       areCallersAlike: `${listStepNames(a, 0)}` === `${listStepNames(b, 1)}`,
       interleavingCount: counter.count(),
+      successorStepCount: counter.successorStepCount,
       mayFailWithoutLoss,
     }
   );
@@ -118,11 +139,18 @@ export function endsSearch(runner: Runner, coverage: SweepCoverage): boolean {
   const { stepCount, interleavingCount, areCallersAlike } = coverage;
   if (!areCallersAlike || !isSufficient(runner, coverage)) return false;
   if (runner.sandbox.keyLocks.hasFoundLock && stepCount > MAX_SHORT_SECTION_STEPS) return true;
-  const share = runner.scenario.firstIdenticalCallerIndexes[1] === 0 ? 0.5 : 1;
-  const simpleOrders = runner.sharesMemory
-    ? Math.min(interleavingCount, share * SIMPLE_ORDERS_PER_STEP * stepCount)
-    : 0;
-  return !runner.budget.mayFit(interleavingCount + SCHEDULES_PER_SIMPLE_ORDER * simpleOrders);
+  const total =
+    interleavingCount + (runner.sharesMemory ? estimateSharedMemorySchedules(runner, coverage) : 0);
+  return !runner.budget.mayFit(Math.max(total, interleavingCount / SYSTEMATIC_BUDGET_FRACTION));
+}
+
+function estimateSharedMemorySchedules({ scenario }: Runner, coverage: SweepCoverage): number {
+  const { perSimpleOrder, perLoss, perLossAndSuccessorStep } = SHARED_MEMORY_SCHEDULES;
+  const losses = coverage.stepCount * (scenario.firstIdenticalCallerIndexes[1] === 0 ? 0.5 : 1);
+  const simpleOrders = Math.min(coverage.interleavingCount, SIMPLE_ORDERS_PER_STEP * losses);
+  return (
+    perSimpleOrder * simpleOrders + losses * (perLoss + perLossAndSuccessorStep * coverage.successorStepCount)
+  );
 }
 
 export function differsOnlyInResults({ problem }: Run): boolean {
@@ -135,14 +163,14 @@ async function runSerially(runner: Runner, first: number): Promise<SerialRun> {
   const points: SerialRun['points'][number][] = [];
   const run = await runner.run(runner.allCallersScope, {
     choose(choices, execution) {
-      points.push({ choices, grantCount: locks.grants.length });
+      points.push({ choices, grantCount: locks.grants.length, eventCount: execution.events.length });
       return plan.choose(choices, execution);
     },
   });
   return { ...run, first, points, lockNames: locks.names };
 }
 
-/** Lists the schedules in which the first caller of `run` starts. `mirror` is the serial run that the other one starts. */
+/** Lists the remaining schedules in which the first caller of `run` starts. `mirror` is the serial run that the other one starts. */
 function listPlans(run: SerialRun, mirror: SerialRun): readonly Strategy[] {
   const [holder, successor] = [run.first, mirror.first];
   const losses = listLosses(run, holder);
@@ -156,7 +184,9 @@ function listPlans(run: SerialRun, mirror: SerialRun): readonly Strategy[] {
   const thenSuccessor = (prefix: Prefix) => continueWith(prefix, () => successor);
   return [
     // The successor does all its work between two steps of the holder.
-    ...[...losses, ...listUnlockedPrefixes(run)].map(thenSuccessor),
+    ...[...losses.filter((loss) => !precedesWrite(run, loss)), ...listUnlockedPrefixes(run)].map(
+      thenSuccessor,
+    ),
     // The successor finds the lock taken.
     ...earliestLosses.map((prefix) => thenSuccessor(prefix.slice(0, -1))),
     // The holder does all its work between two steps of the successor, which exposes a fence that is entered too late.
@@ -193,6 +223,18 @@ function listLosses(run: SerialRun, caller: number, isNoticed = false): readonly
     run,
     (move) => move.kind === 'lost lock' && move.caller === caller && move.isNoticed === isNoticed,
   );
+}
+
+/** A stale read does its damage at a write. That is usually near one end of a section, so these alternate between the two ends. */
+function listLossesBeforeWrites(run: SerialRun): readonly Prefix[] {
+  const all = listLosses(run, run.first).filter((loss) => precedesWrite(run, loss));
+  return all.map((_, at) => all[at % 2 === 0 ? all.length - 1 - at / 2 : (at - 1) / 2]!);
+}
+
+function precedesWrite({ events, points, writes }: SerialRun, loss: Prefix): boolean {
+  const lockKeys = events.flatMap((each) => (each.kind === 'step' ? each.grantedKeys : []));
+  const next = events[points[loss.length - 1]!.eventCount];
+  return next?.kind === 'step' && isLastingWrite(next, writes, lockKeys);
 }
 
 function listPausesOrLosses(run: SerialRun, caller: number): readonly Prefix[] {

@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import type { Redis } from 'ioredis';
 import { Mutex, Semaphore } from 'redis-semaphore';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type ExploreOptions, explore } from '../../../../src/race.ts';
 import { Redlock } from '../../../../src/redlock.ts';
 import { warningOf } from '../../../support/race/warning.ts';
@@ -145,4 +145,80 @@ it('leaves a key alone beside a tidelock lock', async () => {
   const locks = new Redlock([redis]);
   const call = () => locks.using('it', () => spinLock(redis, () => count(redis), 'wallet'));
   expect((await explore({ clients: [call, call], ...LOST_LOCK })).summary).toBe('all orders');
+});
+
+describe('a claim that is never deleted', () => {
+  type Call = (redis: Redis) => Promise<unknown>;
+  const claim: Call = (redis) => redis.set('wallet', 'running', 'EX', 60, 'NX');
+  const runOnce =
+    (take: Call, finish?: Call): Call =>
+    async (redis) => {
+      if (!(await take(redis))) return;
+      await redis.incr('total');
+      await finish?.(redis);
+    };
+  const markDone: Call = (redis) => redis.set('wallet', 'done', 'EX', 600);
+  const twice = (call: Call) => ({ clients: [call, call], sharesMemory: false });
+
+  it.each<readonly [string, Call]>([
+    ['a marker that expires', runOnce(claim, markDone)],
+    ['a marker that stays', runOnce(claim, (redis) => redis.set('wallet', 'done'))],
+    [
+      'a marker, after SETNX and EXPIRE',
+      runOnce(async (redis) => (await redis.setnx('wallet', 1)) && redis.expire('wallet', 60), markDone),
+    ],
+    [
+      'a marker that the next call reads first',
+      runOnce(async (redis) => (await redis.get('wallet')) !== 'done' && claim(redis), markDone),
+    ],
+  ])('is a lock if its owner overwrites it with %s', (_, call) => expectReplayableRace(twice(call)));
+
+  it('passes if the work can be repeated', async () => {
+    const call: Call = async (redis) =>
+      void ((await claim(redis)) && (await redis.set('paid', 1)) && (await markDone(redis)));
+    expect((await explore({ ...twice(call), ...LOST_LOCK })).summary).toBe(
+      'all orders, including the loss of wallet',
+    );
+  });
+
+  it.each<readonly [string, Call]>([
+    ['a counter', (redis) => redis.set('wallet', 0, 'EX', 60, 'NX').then(() => redis.incr('wallet'))],
+    ['a session that each caller renews', (redis) => claim(redis).then(() => markDone(redis))],
+    [
+      'a name without a TTL',
+      runOnce(
+        (redis) => redis.setnx('wallet', 'reserved'),
+        (redis) => redis.set('wallet', 'taken'),
+      ),
+    ],
+    ['a key whose owner only extends it', runOnce(claim, (redis) => redis.expire('wallet', 600))],
+  ])("isn't a lock if it is %s", async (_, call) => {
+    expect(await warningOf({ ...twice(call), ...LOST_LOCK })).toContain(
+      'is incomplete: no caller lost a lock',
+    );
+  });
+
+  it('is named if no lock was lost', async () => {
+    expect(await warningOf({ ...twice(runOnce(claim)), ...LOST_LOCK })).toMatch(
+      /This key looked like one: wallet\. .*`expiry`.*`finally`/,
+    );
+  });
+
+  it.each([undefined, markDone])(
+    'makes `expiry` inconclusive without `finally`, which finds the repeated work',
+    async (finish) => {
+      const options = { ...twice(runOnce(claim, finish)), faults: ['expiry'] } as const;
+      expect(await warningOf(options)).toContain('the work may run twice if wallet expires early');
+      await expect(
+        explore({ ...options, finally: async (redis) => (await redis.get('total')) === '1' }),
+      ).rejects.toThrow(/^The `finally` check returned false/);
+    },
+  );
+
+  it('causes no warning with `expiry` if it is in `cacheKeys`', async () => {
+    const fill: Call = async (redis) => void (await claim(redis));
+    expect(await explore({ ...twice(fill), faults: ['expiry'], cacheKeys: ['wallet'] })).toMatchObject({
+      isComplete: true,
+    });
+  });
 });

@@ -12,7 +12,8 @@ import { IS_SOAK } from '../../../support/effort.ts';
 import { openPglite } from '../../../support/pglite.ts';
 import { readProjectFile } from '../../../support/project-files.ts';
 import { isInstalled, loadDriver, startMongoReplicaSet } from '../../../support/race/other-databases.ts';
-import { connect } from './clients.ts';
+import { hasPostgres } from '../../../support/race/postgres.ts';
+import { connect, openPool } from './clients.ts';
 
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
 const db = await openPglite();
@@ -57,12 +58,13 @@ it('the fencing guide protects data in Redis', () =>
     setup: (redis) => redis.set('stock:{shoe}', 10),
   }));
 
-it('the SQL recipe protects a transaction', async () => {
+it.runIf(hasPostgres)('the SQL recipe protects a transaction', async () => {
+  const db = await openPool();
   const read = (start: string, end: string) => readSample('docs/recipes/sql-row.md', start, end);
   await db.exec(read('CREATE TABLE', '`'));
   await checkRecipe({
     code: `${read('const readTotal', 'const locks')}${read('const fence', 'await addShipping')}const call = addShipping;`,
-    names: { work: async () => 5 },
+    names: { db, work: async () => 5 },
     mistake: [/entry\.transaction/, 'db.transaction'],
     setup: () => db.exec('UPDATE orders SET total = 100; DELETE FROM shipments'),
   });

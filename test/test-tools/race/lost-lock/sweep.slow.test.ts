@@ -5,6 +5,7 @@ import { type ExploreOptions, explore, RaceFound } from '../../../../src/race.ts
 import { Redlock, redisFence } from '../../../../src/redlock.ts';
 import { Budget } from '../../../../src/test-tools/race/search/budget.ts';
 import { quickOrFull } from '../../../support/effort.ts';
+import { readProjectFile } from '../../../support/project-files.ts';
 import { warningOf } from '../../../support/race/warning.ts';
 import { connect } from './clients.ts';
 import { hasBug, PROGRAM, type Program } from './section-model.ts';
@@ -20,7 +21,7 @@ function prepare(...programs: readonly Program[]): ExploreOptions {
   const clients = AMOUNTS.map(
     (amount, caller) => () =>
       locks.using('wallet:7', async (lock) => {
-        let [x, y] = [0, 0];
+        let [x, y, readCount] = [0, 0, 0];
         const instructions: Record<string, () => unknown> = {
           x: async () => (x = Number(await redis.get('x'))),
           y: async () => (y = Number(await redis.get('y'))),
@@ -30,7 +31,7 @@ function prepare(...programs: readonly Program[]): ExploreOptions {
           F: () => fence.eval(lock, STORE, ['x', 'y'], [x + amount, y + amount]),
           G: () => fence.eval(lock, STORE, ['x'], [x + amount]),
           i: () => redis.incrby('z', amount),
-          n: () => redis.get('unrelated'),
+          n: () => redis.get(`unrelated:${readCount++}`),
           c: () => lock.signal.throwIfAborted(),
         };
         for (const each of programs[caller] ?? programs[0]!) await instructions[each]!();
@@ -152,15 +153,14 @@ it("warns if a budget that you have set runs out, without naming tidelock's keys
   );
 });
 
-it.each(quickOrFull(['ii'], ['i', 'ii', 'iiiii', 'exG', 'exnnncF']))(
-  "doesn't overestimate the complete search of %s",
-  async (program) => {
-    const mayFit = vi.spyOn(Budget.prototype, 'mayFit');
-    const { tried, isComplete } = await explore(prepare(program));
-    expect(isComplete).toBe(true);
-    expect(mayFit.mock.lastCall?.[0]).toBeLessThan(tried);
-  },
-);
+it.each(
+  quickOrFull(['ii'], ['i', 'ii', 'iiiii', 'exG', 'exnnncF', 'eGGGGG', 'ncncncncncncncnc', 'exnnnnnnnnnG']),
+)("doesn't overestimate the complete search of %s", async (program) => {
+  const mayFit = vi.spyOn(Budget.prototype, 'mayFit');
+  const { tried, isComplete } = await explore(prepare(program));
+  expect(isComplete).toBe(true);
+  expect(mayFit.mock.lastCall?.[0]).toBeLessThan(tried);
+});
 
 it('warns if the sweep is cut short', async () => {
   expect(await warningOf({ ...prepare('i'.repeat(15)), schedules: 30 })).toMatch(
@@ -181,4 +181,54 @@ it("doesn't take the sweep out of the budget for all orders", async () => {
   expect(await explore({ ...options, schedules: Math.floor((tried - 15) / 0.7) })).toMatchObject({
     isComplete: true,
   });
+});
+
+it.each([`${'n'.repeat(50)}xX`, `xX${'i'.repeat(50)}`])(
+  'finds a lost update at either end of a long section within 20 schedules',
+  async (program) => {
+    await expect(explore({ ...prepare(program), schedules: 20 })).rejects.toThrow(/^Race condition: x is/);
+  },
+);
+
+it("throws if the budget runs out before the lock was lost at each of one caller's writes", async () => {
+  await expect(explore({ ...prepare('i'.repeat(40)), schedules: 30 })).rejects.toThrow(
+    /^Nothing was checked: .* before only \d+ of a caller's 40 writes\. Raise `schedules`/,
+  );
+});
+
+it("goes on with the writes after half of the test's timeout, and then warns", async () => {
+  vi.spyOn(Budget.prototype, 'isExhausted').mockImplementation(function (this: Budget, share = 1) {
+    return share <= 1 && this.scheduleCount >= 12;
+  });
+  expect(await warningOf(prepare('i'.repeat(15)))).toMatch(
+    /after 15 of the \d+ schedules that take the lock away/,
+  );
+});
+
+it('stops after the sweep of a long fenced section, although its steps are independent', async () => {
+  const { tried, summary } = await explore(prepare(`ex${'n'.repeat(24)}G`));
+  expect(summary).toMatch(/^survived the loss/);
+  expect(tried).toBeLessThan(60 + 9 * 27);
+});
+
+it('ends a report of damage with a link to the page on fences', async () => {
+  const { message } = await explore(prepare('xX')).catch((error) => error);
+  const [, page = ''] = /\nA fence .* node_modules\/tidelock\/(\S+)$/.exec(message) ?? [];
+  expect(readProjectFile(page)).toContain('fence.enter');
+});
+
+it.each([0, 10])('finds a stale cache write after a section with %i more steps', async (stepCount) => {
+  const redis = connect();
+  const [locks, fence] = [new Redlock([redis]), redisFence(redis)];
+  const clients = AMOUNTS.map((amount) => async () => {
+    const balance = await locks.using('wallet', async (lock) => {
+      await fence.enter(lock);
+      const sum = Number(await redis.get('balance')) + amount;
+      for (let step = 0; step < stepCount; step++) await redis.set('status', 'busy');
+      await fence.eval(lock, STORE, ['balance'], [sum]);
+      return sum;
+    });
+    await redis.set('cached', balance);
+  });
+  await expect(explore({ clients, faults: ['lost lock'] })).rejects.toThrow(/^Race condition: .*cached/);
 });

@@ -8,12 +8,18 @@ import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type ExploreOptions, explore } from '../../../../src/race.ts';
 import { type Lock, Redlock } from '../../../../src/redlock.ts';
 import { openPglite } from '../../../support/pglite.ts';
+import { hasPostgres } from '../../../support/race/postgres.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
 import { warningOf } from '../../../support/race/warning.ts';
-import { connect, count } from './clients.ts';
+import { connect, count, openPool } from './clients.ts';
 
 type Using = (work: (lock: Lock) => Promise<unknown>) => Promise<unknown>;
 type Handler = (request: { redis: Redis; using: Using; id: number }) => Promise<unknown>;
+
+interface Database {
+  query(sql: string): Promise<{ readonly rows: readonly unknown[] }>;
+  transaction(work: (tx: Pick<Database, 'query'>) => Promise<unknown>): Promise<unknown>;
+}
 
 const db = await openPglite();
 afterAll(() => db.close());
@@ -33,11 +39,11 @@ const fail = () => Promise.reject(new Error('conflict'));
 
 describe('a failed call', () => {
   const bookSeat =
-    (pay: () => unknown): Handler =>
+    (pay: () => unknown, sql: Database = db): Handler =>
     ({ using }) =>
       using(async () => {
-        if ((await db.query('SELECT * FROM seats')).rows.length > 0) return 'taken';
-        await db.transaction(async (tx) => {
+        if ((await sql.query('SELECT * FROM seats')).rows.length > 0) return 'taken';
+        await sql.transaction(async (tx) => {
           await pay();
           await tx.query('INSERT INTO seats VALUES (1)');
         });
@@ -45,17 +51,14 @@ describe('a failed call', () => {
       });
   const setup = () => db.exec('DELETE FROM seats');
 
-  it('passes if it was locked out, or has rolled back after a loss', async () => {
-    expect(
-      (
-        await explore(
-          prepare(
-            bookSeat(() => {}),
-            { setup },
-          ),
-        )
-      ).summary,
-    ).toBe('all orders');
+  it.runIf(hasPostgres)('passes if it was locked out, or has rolled back after a loss', async () => {
+    const pool = await openPool();
+    await pool.exec('CREATE TABLE seats (id INT PRIMARY KEY)');
+    const options = prepare(
+      bookSeat(() => {}, pool),
+      { setup: () => pool.exec('DELETE FROM seats') },
+    );
+    expect((await explore(options)).summary).toBe('all orders');
   });
 
   it("fails if its rollback can't undo a payment", async () => {
