@@ -11,7 +11,7 @@ import type { Run } from './runner.ts';
 
 const MAX_QUOTED_LENGTH = 200;
 const RESET_STATE_ADVICE =
-  '`setup` runs before every schedule and must reset everything that the callers change: caches, counters, mocks, database rows and sequences. `restoreDatabase: true` resets the last two.';
+  '`setup` runs before every schedule and must reset everything that the callers change: caches, counters, mocks and database rows. `restoreDatabase: true` resets rows and sequences.';
 
 /** Thrown if two runs of the same schedule differ. */
 export class NotRepeatableError extends Error {}
