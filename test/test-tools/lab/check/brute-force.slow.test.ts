@@ -177,6 +177,8 @@ function claimBegins(
 type ReferenceCheck = (locks: readonly LockTimeline[], history: History) => boolean;
 const INSTANTS = Array.from({ length: 2 * END }, (_, atUs) => atUs);
 const isMutex = ({ asks }: LockTimeline) => asks.mode === 'exclusive' && asks.limit === 1;
+const hasKey = ({ client, op }: LockTimeline['asks'], events: readonly LabEvent[]) =>
+  events.some((event) => event.kind === 'key-granted' && event.owner === `${client}/${op}`);
 const pairs = (locks: readonly LockTimeline[]) =>
   locks.flatMap((one) => locks.map((other) => [one, other] as const));
 
@@ -196,8 +198,12 @@ const REFERENCE_CHECKS: Readonly<Partial<Record<PromiseName, ReferenceCheck>>> =
     ),
   deadline: (locks, { events }) =>
     locks.some(({ granted }) => granted?.untilUs !== undefined && granted.untilUs <= granted.at) ||
-    (events.some(({ kind }) => kind === 'key-granted') &&
-      INSTANTS.some((atUs) => locks.some((one) => one.vouches(atUs) && one.keysAt(atUs) < QUORUM))),
+    locks.some(
+      (one) =>
+        // The lab may see the keys of only the writers, or of only the readers.
+        locks.some(({ asks }) => asks.mode === one.asks.mode && hasKey(asks, events)) &&
+        INSTANTS.some((atUs) => one.vouches(atUs) && one.keysAt(atUs) < QUORUM),
+    ),
   tokens: (locks) => {
     const granted = locks.filter((one) => one.granted !== undefined && one.asks.limit === 1);
     const tokenOf = (one: LockTimeline) => one.granted?.token ?? -1;

@@ -2,16 +2,16 @@
 import type { EventOf, LabEvent } from '../../history/event.ts';
 
 export class WatchedKeys {
-  readonly #readerCalls = new Set<string>();
   readonly #resourcesWithWriterKey = new Set<string>();
   readonly #resourcesWithReaderKey = new Set<string>();
 
   constructor(events: readonly LabEvent[]) {
+    const readerCalls = new Set<string>();
+    for (const event of events)
+      if (event.kind === 'acquire' && event.mode === 'shared') readerCalls.add(`${event.client}/${event.op}`);
     for (const event of events) {
-      if (event.kind === 'acquire' && event.mode === 'shared')
-        this.#readerCalls.add(`${event.client}/${event.op}`);
       if (event.kind !== 'key-granted' && event.kind !== 'key-extended') continue;
-      const isReader = this.#readerCalls.has(event.owner);
+      const isReader = readerCalls.has(event.owner);
       (isReader ? this.#resourcesWithReaderKey : this.#resourcesWithWriterKey).add(event.key);
     }
   }
