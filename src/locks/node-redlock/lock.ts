@@ -39,7 +39,7 @@ export class AcquiredLockState {
   #attempts: Lock['attempts'] | undefined;
 
   constructor(heldLock: HeldLock, computeAttempts: () => Lock['attempts']) {
-    this.expiration = Math.floor(heldLock.expiresAtMs);
+    this.expiration = Math.floor(heldLock.holder.deadline.expiresAtMs);
     this.#heldLock = heldLock;
     this.#computeAttempts = computeAttempts;
   }
@@ -147,7 +147,8 @@ const EXPIRATION_DESCRIPTOR: PropertyDescriptor = {
   configurable: true,
   get(this: Lock) {
     const grant = this[ACQUIRED_STATE_KEY]!;
-    const { remainingMs, nowMs } = grant.heldLock;
+    const remainingMs = grant.heldLock.checkDeadline();
+    const nowMs = grant.heldLock.context.settings.world.nowMs();
     if (remainingMs > 0) return Math.min(grant.expiration, Math.ceil(nowMs + remainingMs) + 1);
     grant.expiration = Math.min(grant.expiration, nowMs - 1);
     return grant.expiration;

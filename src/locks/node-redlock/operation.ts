@@ -10,6 +10,7 @@ import { Deadline } from '../redlock/core/deadline.ts';
 import { recoveryReadCountOf } from '../redlock/core/quorum.ts';
 import { LockLost, LockUnavailable, type Verdict } from '../redlock/error.ts';
 import { pauseLeftMs } from '../redlock/failure/advice.ts';
+import { extendWithCheckedTtl } from '../redlock/hold/extension.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import type { Release } from '../redlock/hold/release.ts';
 import type { RetryPolicy } from '../redlock/kind/retrying.ts';
@@ -103,14 +104,14 @@ export class Operation implements RetryPolicy {
           this.#settings.label,
         );
         // Let the next caller in this process queue in Redis, because any process can release a rebuilt lock.
-        held.params.turn.leave();
+        held.leaveLocalQueue();
         const first = String(this.#resources[0]);
         if (this.#settings.allowShardingProxy !== true && this.#quorum.shardCheck.isNeeded(first))
           await this.#quorum.shardCheck.verify(first, held);
         const hasWaited = !held.params.wasUncontended || waitMs < firstWaitMs;
         if (hasWaited && !this.#isWaitingOutGrace)
           this.#padFailedAttemptsTo(Math.min(this.#countStartedRetryDelays(), retries));
-        if (held.winningRound.hasRefusal) this.#emitRefusalsOf(held);
+        if (held.grant.hasRefusal) this.#emitRefusalsOf(held);
         return this.#createLock(held, given);
       } catch (error) {
         if (!(error instanceof LockUnavailable)) throw error;
@@ -241,7 +242,7 @@ export class Operation implements RetryPolicy {
     checkDuration(duration);
     const held = this.#findHeldLock(lock);
     for (let retries = maxRetriesOf(this.#settings); ; ) {
-      if (lock.expiration < this.#world.nowMs()) throw createAlreadyExpiredError(held?.lossError);
+      if (lock.expiration < this.#world.nowMs()) throw createAlreadyExpiredError(held?.lossRecord?.loss);
       try {
         const extending = this.#extendOnce(lock, held, duration);
         flushRequests(this.#quorum.locks.context);
@@ -264,7 +265,7 @@ export class Operation implements RetryPolicy {
     const start = this.#world.nowMs();
     const held = this.#findHeldLock(lock);
     const isOwn = held !== undefined && !held.isReleased;
-    const expiration = isOwn ? held.expiresAtMs : lock.expiration;
+    const expiration = isOwn ? held.holder.deadline.expiresAtMs : lock.expiration;
     lock.expiration = 0;
     const releasing = isOwn ? held.release() : this.#releaseRebuilt(lock);
     flushRequests(this.#quorum.locks.context);
@@ -277,7 +278,7 @@ export class Operation implements RetryPolicy {
     }
     const { wasHeld, verdicts } = released;
     if (wasHeld) return { attempts: [Promise.resolve(this.#emitVoteErrors(verdicts))], start };
-    const wasValid = start < expiration && (!isOwn || held.lossError?.reason === 'released');
+    const wasValid = start < expiration && (!isOwn || held.lossRecord?.reason === 'released');
     const gone = verdicts.filter(({ kind }) => kind === 'gone').length;
     if (!wasValid || gone >= recoveryReadCountOf(this.#quorum.locks.quorum)) {
       this.#recordFailedAttempt(verdicts);
@@ -321,7 +322,7 @@ export class Operation implements RetryPolicy {
 
   async #extendOnce(lock: Lock, held: HeldLock | undefined, duration: number): Promise<Lock> {
     if (held !== undefined) {
-      await held.extendWithCheckedTtl(duration);
+      await extendWithCheckedTtl(held, duration);
       return this.#createLock(held, lock.settings);
     }
     if (this.#sortedResources.length === 0) return this.#createEmptyLock(lock.value, duration, lock.settings);
@@ -355,7 +356,7 @@ export class Operation implements RetryPolicy {
 
   #createLock(heldLock: HeldLock, settings: Settings | undefined): Lock {
     const computeAttempts = () => {
-      const last = statsOf(this.#quorum.clients, heldLock.verdicts, this.#sortedResources.length);
+      const last = statsOf(this.#quorum.clients, heldLock.latestRound.verdicts, this.#sortedResources.length);
       return [...this.#failedAttempts, last].map((stats) => Promise.resolve(stats));
     };
     const state = new AcquiredLockState(heldLock, computeAttempts);
@@ -385,7 +386,7 @@ export class Operation implements RetryPolicy {
   /** If a listener throws, the caller never receives the lock, so it is released. */
   #emitRefusalsOf(held: HeldLock): void {
     try {
-      this.#emitVoteErrors(held.verdicts);
+      this.#emitVoteErrors(held.latestRound.verdicts);
     } catch (error) {
       void held.release();
       throw error;

@@ -166,7 +166,7 @@ export class Redlock extends EventEmitter {
       lock: await this.acquire(typeof resources === 'string' ? [resources] : resources, duration, settings),
       extensions: 0,
     };
-    const world = context.lock[locks.ACQUIRED_STATE_KEY]?.heldLock.world ?? new RealWorld();
+    const world = context.lock[locks.ACQUIRED_STATE_KEY]?.heldLock.context.settings.world ?? new RealWorld();
     const renewal = new Renewal(context, world, duration, settings.automaticExtensionThreshold);
     let result: T;
     try {

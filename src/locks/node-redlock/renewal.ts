@@ -34,10 +34,10 @@ export class Renewal {
     this.#world = world;
     this.#durationMs = durationMs;
     this.#extensionThresholdMs = thresholdMs;
-    // Reading `isHeld` checks the deadline, which ends the lock if it has passed.
-    this.#controller = createLossController(undefined, () => held?.isHeld);
-    this.#removeEndListener = held?.onEnd(() => this.#abort(createAlreadyExpiredError(held.lossError)));
-    if (held?.isHeld === false) this.#abort(createAlreadyExpiredError(held.lossError));
+    this.#controller = createLossController(undefined, () => held?.checkDeadline());
+    const onEnd = () => this.#abort(createAlreadyExpiredError(held?.lossRecord?.loss));
+    this.#removeEndListener = held?.upkeep.ensureNotifier().addListener(onEnd);
+    if (held?.checkHeld() === false) onEnd();
     else this.#scheduleExtension();
   }
 

@@ -43,7 +43,7 @@ export class ShardCheck {
    */
   async verify(name: string, held: HeldLock): Promise<void> {
     const { settings, quorum } = this.#context;
-    const { claim, resources } = held;
+    const { grant, resources } = held;
     const isProbe = this.#phase === 'verifying-names' && this.#verifiedNames.size === MAX_VERIFIED_NAMES;
     if (isProbe) this.#phase = 'probing';
     const random = Array.from(
@@ -51,7 +51,7 @@ export class ShardCheck {
       () => settings.prefix + settings.world.randomName(8),
     );
     // Extending a lock to its remaining time only reads it.
-    const request = lockKeyOnlyExtendRequest(claim, Math.max(1, held.holder.deadline.keyTtlMs));
+    const request = lockKeyOnlyExtendRequest(grant.claim, Math.max(1, held.holder.deadline.keyTtlMs));
     const rounds = await Promise.all(
       [name, ...random].map((firstKey) =>
         RoundRunner.runConfirmation(this.#context, { ...request, firstKey }),
@@ -61,8 +61,8 @@ export class ShardCheck {
     if (isProbe) this.#phase = verdicts === undefined ? 'passed' : 'verifying-names';
     else if (verdicts === undefined && this.#verifiedNames.size < MAX_VERIFIED_NAMES)
       this.#verifiedNames.add(name);
-    const grants = held.winningRound.verdicts;
-    if (!held.isHeld) {
+    const grants = grant.verdicts;
+    if (!held.checkHeld()) {
       await held.release();
       throw new LockUnavailable({
         resources,

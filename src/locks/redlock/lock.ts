@@ -3,10 +3,12 @@
 import { LockLost, type Verdict } from './error.ts';
 import { abandonedCallbacks } from './hold/abandoned-callbacks.ts';
 import type { ExtendOptions } from './hold/extend-options.ts';
+import { extendLock } from './hold/extension.ts';
 import type { HeldLock } from './hold/held-lock.ts';
 import { LOCK_VIEW, type LockView, viewHeldLock } from './hold/lock-view.ts';
 import type { Release } from './hold/release.ts';
 import { lockScopes } from './hold/scope.ts';
+import { formatTicket } from './hold/ticket.ts';
 import { normalizeExtendOptions } from './option-check.ts';
 
 /**
@@ -63,7 +65,7 @@ export class Lock {
 
   /** Whether the application has released or transferred the lock. The release at the end of `using` doesn't count. @internal */
   get isGivenUp(): boolean {
-    return this.#wasReleaseCalled || this.#heldLock.isTransferred;
+    return this.#wasReleaseCalled || this.#heldLock.state === 'transferred';
   }
 
   /**
@@ -71,7 +73,7 @@ export class Lock {
    * increase within one permit, so a fence must track each permit separately.
    */
   get slot(): number | undefined {
-    return this.#heldLock.slot;
+    return this.#heldLock.grant.claim.slot;
   }
 
   /**
@@ -82,7 +84,7 @@ export class Lock {
    * `AbortSignal.any` may not, so after a pause it can abort up to a second late.
    */
   get signal(): AbortSignal {
-    return this.#heldLock.signal;
+    return this.#heldLock.upkeep.watchSignal();
   }
 
   /** The same as `signal.aborted`. It exists for callbacks written for the `redlock` package, version 5. */
@@ -103,7 +105,7 @@ export class Lock {
    * and uses the wall clock or the monotonic clock, whichever leaves less time.
    */
   get remainingMs(): number {
-    return this.#nestedRelease === undefined ? this.#heldLock.remainingMs : 0;
+    return this.#nestedRelease === undefined ? this.#heldLock.checkDeadline() : 0;
   }
 
   /** Whether the lock is still held, according to this process's clocks. Reading it doesn't contact Redis. */
@@ -113,7 +115,7 @@ export class Lock {
 
   /** Each server's reply to the request that acquired or last extended the lock. */
   get verdicts(): readonly Verdict[] {
-    return this.#heldLock.verdicts;
+    return this.#heldLock.latestRound.verdicts;
   }
 
   /**
@@ -151,7 +153,7 @@ export class Lock {
   async extend(options: ExtendOptions | number = {}): Promise<number> {
     const known = normalizeExtendOptions(options);
     this.ensureValid();
-    return this.#heldLock.extend(known);
+    return extendLock(this.#heldLock, known);
   }
 
   /**
@@ -167,8 +169,8 @@ export class Lock {
   release(): Promise<Release> {
     this.#wasReleaseCalled = true;
     if (!this.#isNested)
-      return this.#heldLock.isAbandoned ? this.#releaseAfterNestedWork() : this.#heldLock.release();
-    this.#nestedRelease ??= { wasHeld: this.#heldLock.isHeld, verdicts: [] };
+      return this.#heldLock.state === 'abandoned' ? this.#releaseAfterNestedWork() : this.#heldLock.release();
+    this.#nestedRelease ??= { wasHeld: this.#heldLock.checkHeld(), verdicts: [] };
     return Promise.resolve(this.#nestedRelease);
   }
 
@@ -192,7 +194,14 @@ export class Lock {
   async transfer(options: ExtendOptions | number = {}): Promise<string> {
     if (this.#isNested)
       throw new RangeError('a reentrant lock can only be transferred by the call that acquired it');
-    return this.#heldLock.transfer(normalizeExtendOptions(options));
+    const known = normalizeExtendOptions(options);
+    const { resources, value, token, slot, held } = this;
+    if (held.grant.claim.mode === 'shared') throw new RangeError("a shared lock can't be transferred");
+    await extendLock(held, known);
+    held.ensureValid();
+    held.markTransferred();
+    const { prefix } = held.context.settings;
+    return formatTicket({ prefix, resources, value, token, ttlMs: held.grant.lease.ttlMs, slot });
   }
 
   /** Calls {@link Lock.release}, for `await using`. */
@@ -216,6 +225,7 @@ export class Lock {
   }
 
   #createNestedLossError(): LockLost {
-    return new LockLost({ resources: this.resources, reason: 'released', atMs: this.#heldLock.nowMs });
+    const atMs = this.#heldLock.context.settings.world.nowMs();
+    return new LockLost({ resources: this.resources, reason: 'released', atMs });
   }
 }

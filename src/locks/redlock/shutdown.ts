@@ -177,7 +177,7 @@ export class Shutdown {
 
   #giveUpLocksInUse(): void {
     const locks = this.#waitsForLocks ? this.#work.listLocks() : this.#work.listLocksOfCallbacks();
-    const inUse = locks.filter(({ isHeld }) => isHeld);
+    const inUse = locks.filter((held) => held.checkHeld());
     if (inUse.length === 0) return;
     const names = [...new Set(inUse.flatMap(({ resources }) => resources))];
     const more =
@@ -192,7 +192,7 @@ export class Shutdown {
       );
     // A listener of one lock may release another.
     if (this.isDraining)
-      for (const held of inUse) if (held.isHeld) held.abandon('was left to expire: close() timed out');
+      for (const held of inUse) if (held.checkHeld()) held.abandon('was left to expire: close() timed out');
   }
 
   async #stopServices(): Promise<void> {

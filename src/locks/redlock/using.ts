@@ -1,8 +1,9 @@
 /** Runs a callback while its lock is renewed. */
 import { isError } from '../../base/error.ts';
-import type { Timer, World } from '../../base/world.ts';
+import type { Timer } from '../../base/world.ts';
 import { LockLost } from './error.ts';
 import { walkCauseChain } from './failure/cause-chain.ts';
+import { extendLock } from './hold/extension.ts';
 import type { HeldLock } from './hold/held-lock.ts';
 import { lockScopes } from './hold/scope.ts';
 import { LOCK_LOSS_GRACE_MS } from './hold/supervisor.ts';
@@ -23,27 +24,29 @@ const MIN_EXTEND_AFTER_FRACTION = 0.25;
 const MIN_RENEWAL_DELAY_MS = 5;
 
 /** Renews a lock until it is lost or the returned function is called. */
-export function startRenewal(held: HeldLock, world: World): () => void {
+export function startRenewal(held: HeldLock): () => void {
+  const { world } = held.context.settings;
   let stopping: AbortController | undefined;
   let timer: Timer | undefined;
   let isStopped = false;
   const scheduleIn = (delayMs: number) => {
-    if (!isStopped && held.isHeld && held.mayExtend) timer = world.setTimer(() => void extend(), delayMs);
+    if (!isStopped && held.checkHeld() && held.mayExtend)
+      timer = world.setTimer(() => void extend(), delayMs);
   };
   const extend = async () => {
     stopping ??= new AbortController();
     try {
-      await held.extend({ signal: stopping.signal });
+      await extendLock(held, { signal: stopping.signal });
     } catch (error) {
       // Stop renewing if the lock is lost; `lock.signal` already reports that. After any other error, try again within
       // the lock's remaining time.
       if (error instanceof LockLost) return;
     }
-    scheduleIn(renewalDelayMs(held.remainingMs));
+    scheduleIn(renewalDelayMs(held.checkDeadline()));
   };
-  const firstAtMs = world.monotonicMs() + renewalDelayMs(held.remainingMs);
+  const firstAtMs = world.monotonicMs() + renewalDelayMs(held.checkDeadline());
   // Most locks are released within milliseconds, and never need the timer.
-  held.callBefore(firstAtMs, () => scheduleIn(firstAtMs - world.monotonicMs()));
+  held.upkeep.callBefore(firstAtMs, () => scheduleIn(firstAtMs - world.monotonicMs()));
   return () => {
     isStopped = true;
     timer?.cancel();
@@ -62,18 +65,20 @@ function renewalDelayMs(remainingMs: number): number {
  * @throws LockLost if the lock was lost before the callback finished; if the callback throws, its own error, with the
  * loss as the cause
  */
-export function runWhileHeld<T>(lock: Lock, world: World, callback: (lock: Lock) => Promise<T>): Promise<T> {
+export function runWhileHeld<T>(lock: Lock, callback: (lock: Lock) => Promise<T>): Promise<T> {
   const { held } = lock;
+  const { world } = held.context.settings;
   // One promise instead of a race, because this runs for every call of `using`.
   return new Promise((resolve, reject) => {
     let timer: Timer | undefined;
     let isGivenUp = false;
     const giveUp = () => {
       isGivenUp = true;
-      reject(held.lossError);
+      reject(held.lossRecord?.loss);
     };
-    const forgetEnd = held.onEnd(() => {
-      if (!held.isTransferred) timer = world.setTimer(giveUp, LOCK_LOSS_GRACE_MS, { keepsAlive: true });
+    const forgetEnd = held.upkeep.ensureNotifier().addListener(() => {
+      if (held.state !== 'transferred')
+        timer = world.setTimer(giveUp, LOCK_LOSS_GRACE_MS, { keepsAlive: true });
     });
     const stopWatching = () => {
       forgetEnd();
@@ -81,7 +86,7 @@ export function runWhileHeld<T>(lock: Lock, world: World, callback: (lock: Lock)
     };
     const onResult = (result: T) => {
       try {
-        if (!held.isTransferred) lock.ensureValid();
+        if (held.state !== 'transferred') lock.ensureValid();
         resolve(result);
       } catch (loss) {
         reject(loss);
@@ -89,8 +94,8 @@ export function runWhileHeld<T>(lock: Lock, world: World, callback: (lock: Lock)
       stopWatching();
     };
     const onError = (error: unknown) => {
-      if (isGivenUp && held.lossError !== undefined) addLateCause(held.lossError, error);
-      else if (held.signal.aborted && !held.isTransferred) addCause(error, held.signal.reason);
+      if (isGivenUp && held.lossRecord !== undefined) addLateCause(held.lossRecord.loss, error);
+      else if (lock.signal.aborted && held.state !== 'transferred') addCause(error, lock.signal.reason);
       reject(error);
       stopWatching();
     };

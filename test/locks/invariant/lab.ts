@@ -58,7 +58,7 @@ function monitored(library: LockLibrary, monitor: ClientMonitor): LockLibrary {
     const leftMs = library.remainingMs(lock);
     const [value = '', token = 0] = [library.holder?.(lock), library.token?.(lock)];
     const { held, slot } = lock as Partial<Lock>;
-    const isShared = held?.claim.mode === 'shared';
+    const isShared = held?.grant.claim.mode === 'shared';
     // The drop-in's expiration is a whole millisecond.
     if (leftMs > 1) monitor.checkLock({ value, token, isShared, slot, remainingMs: leftMs - 1 });
     return leftMs;

@@ -48,7 +48,7 @@ export const dropInAdapter: PortAdapter = {
       }),
       remainingMs: (lock: Lock) => lock.expiration - world.nowMs(),
       // Only `using` has a signal in redlock's API, but the lab expects one for every lock.
-      signal: (lock: Lock) => lock[ACQUIRED_STATE_KEY]?.heldLock.signal as AbortSignal,
+      signal: (lock: Lock) => lock[ACQUIRED_STATE_KEY]?.heldLock.upkeep.watchSignal() as AbortSignal,
       token: (lock: Lock) => lock.token ?? 0,
       holder: (lock: Lock) => holderOf(lock.value),
       isRefusal: (error) => error instanceof ExecutionError,

@@ -103,11 +103,10 @@ export class Ballot {
     return elapsedMs(this.#lease.since, readClocks(this.#rules.settings.world));
   }
 
-  /** A round that was won becomes `lost` when its lock is released. */
   get phase(): Round['phase'] {
     if (this.#round !== undefined) return this.#round.phase;
     if (!isQuorum(this.#rules.quorum, this.#grantingInstances.length)) return 'voting';
-    return this.#isLockReleased ? 'lost' : 'won';
+    return this.#isLockReleased ? 'released' : 'won';
   }
 
   /** The fencing token, or 0 until a quorum of instances has granted the lock. */
@@ -165,7 +164,7 @@ export class Ballot {
   /** Records that the lock of a won round has been released, so that grants that arrive from now on are released too. */
   onLockReleased(): void {
     this.#isLockReleased = true;
-    if (this.#round !== undefined) this.step({ kind: 'over' });
+    if (this.#round !== undefined) this.step({ kind: 'release' });
   }
 
   /**
@@ -219,7 +218,7 @@ export class Ballot {
     const vote: Vote = { kind: 'granted', token: this.#token };
     for (const instance of this.#grantingInstances)
       [round] = stepRound(round, { kind: 'vote', instance, vote, elapsedMs: 0 });
-    return this.#isLockReleased ? stepRound(round, { kind: 'over' })[0] : round;
+    return this.#isLockReleased ? stepRound(round, { kind: 'release' })[0] : round;
   }
 
   #spareInstances(): readonly number[] {

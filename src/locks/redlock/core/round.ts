@@ -53,7 +53,7 @@ export interface RoundRule {
 
 export interface Round {
   readonly rule: RoundRule;
-  readonly phase: 'voting' | 'raising' | 'won' | 'lost';
+  readonly phase: 'voting' | 'raising' | 'won' | 'lost' | 'released';
   /** The fencing token. It is 0 until a quorum of instances has granted the lock. */
   readonly token: number;
   readonly instanceStates: readonly InstanceState[];
@@ -78,11 +78,8 @@ export type RoundEvent =
   | { readonly kind: 'ask-spares' }
   /** The caller no longer wants the lock. */
   | { readonly kind: 'cancel' }
-  /**
-   * The holder is releasing the lock that this round won. Grants that arrive from now on are treated like those of a
-   * lost round.
-   */
-  | { readonly kind: 'over' };
+  /** The holder is releasing the lock that this round won. */
+  | { readonly kind: 'release' };
 
 export type RoundEffect =
   | { readonly kind: 'ask'; readonly instance: number }
@@ -121,9 +118,14 @@ export function stepRound(round: Round, event: RoundEvent): RoundTransition {
       return isUndecided(round) ? askSpares(round) : [round, NO_EFFECTS];
     case 'cancel':
       return isUndecided(round) ? loseRound(round, false) : [round, NO_EFFECTS];
-    case 'over':
-      return [round.phase === 'won' ? withPhase(round, 'lost') : round, NO_EFFECTS];
+    case 'release':
+      return [round.phase === 'won' ? withPhase(round, 'released') : round, NO_EFFECTS];
   }
+}
+
+/** Whether nobody wants the round's grants any more, so that late ones must be released. */
+export function isOver(phase: Round['phase']): boolean {
+  return phase === 'lost' || phase === 'released';
 }
 
 /**
@@ -150,7 +152,7 @@ function applyVote(round: Round, instance: number, vote: Vote, elapsedMs: number
   if (!isAwaitingVote(state))
     return [
       round,
-      round.phase === 'lost' && vote.kind === 'granted' ? releaseLateGrant(round, instance) : NO_EFFECTS,
+      isOver(round.phase) && vote.kind === 'granted' ? releaseLateGrant(round, instance) : NO_EFFECTS,
     ];
   if (vote.kind !== 'granted')
     return decideIfPossible(withState(round, instance, { kind: 'against', vote }), elapsedMs);
@@ -161,6 +163,7 @@ function applyVote(round: Round, instance: number, vote: Vote, elapsedMs: number
     case 'won':
       return applyGrantAfterTokenChosen(round, instance, vote.token, elapsedMs);
     case 'lost':
+    case 'released':
       return [withState(round, instance, { kind: 'against', vote }), releaseLateGrant(round, instance)];
   }
 }

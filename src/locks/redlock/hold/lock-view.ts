@@ -26,14 +26,15 @@ export function findLockView(lock: object): LockView | undefined {
 }
 
 export function viewHeldLock(held: HeldLock): LockView {
-  const { claim, resources, value } = held;
+  const { resources, value } = held;
+  const { claim } = held.grant;
   return {
     kind: claim.slot !== undefined ? 'permit' : claim.mode === 'shared' ? 'shared' : 'exclusive',
     resources,
     value,
-    isHeld: () => held.isHeld,
-    isAborted: () => held.signal.aborted,
-    confirm: async () => held.isHeld && isSoleHolder(held.context, claim.resources, value),
+    isHeld: () => held.checkHeld(),
+    isAborted: () => held.upkeep.watchSignal().aborted,
+    confirm: async () => held.checkHeld() && isSoleHolder(held.context, claim.resources, value),
   };
 }
 

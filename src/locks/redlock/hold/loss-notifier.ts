@@ -1,26 +1,20 @@
 /** Tells a lock's holder when the lock has ended, through its signal and callbacks, and checks the deadline on a timer. */
-import type { Timer, World } from '../../../base/world.ts';
+import type { Timer } from '../../../base/world.ts';
 import type { LockLost } from '../error.ts';
 import { createLossController, type LossRecord } from './lock-loss.ts';
+import type { KeptLock } from './lock-state.ts';
 
 /** The deadline of a watched lock is checked this often, because a timer does not notice when the wall clock jumps. */
 const DEADLINE_CHECK_INTERVAL_MS = 1_000;
 const IDLE_DEADLINE_CHECK_INTERVAL_MS = 60_000;
 
-export interface ExpiringLock {
-  readonly world: World;
-  /** Reading it ends the lock if its deadline has passed. */
-  readonly remainingMs: number;
-  readonly lossRecord: LossRecord | undefined;
-}
-
 export class LossNotifier {
-  readonly #lock: ExpiringLock;
+  readonly #lock: KeptLock;
   #controller: AbortController | undefined;
   #listeners: Set<() => void> | undefined;
   #timer: Timer | undefined;
 
-  constructor(lock: ExpiringLock) {
+  constructor(lock: KeptLock) {
     this.#lock = lock;
   }
 
@@ -36,7 +30,7 @@ export class LossNotifier {
     return this.#timer !== undefined;
   }
 
-  get signal(): AbortSignal {
+  ensureSignal(): AbortSignal {
     return this.#ensureController().signal;
   }
 
@@ -48,13 +42,14 @@ export class LossNotifier {
   }
 
   /** Starts the timer, or restarts it after the deadline has changed or somebody has begun to listen. */
-  checkDeadline(): void {
-    const { world, remainingMs } = this.#lock;
+  restartTimer(): void {
+    const { world } = this.#lock.context.settings;
+    const remainingMs = this.#lock.checkDeadline();
     if (remainingMs === 0) return;
     const isWatched = this.hasSignal || this.hasListeners;
     const intervalMs = isWatched ? DEADLINE_CHECK_INTERVAL_MS : IDLE_DEADLINE_CHECK_INTERVAL_MS;
     this.#timer?.cancel();
-    this.#timer = world.setTimer(() => this.checkDeadline(), Math.min(remainingMs, intervalMs));
+    this.#timer = world.setTimer(() => this.restartTimer(), Math.min(remainingMs, intervalMs));
   }
 
   /** Aborts the signal of a lock that is still held. */
@@ -69,7 +64,7 @@ export class LossNotifier {
   }
 
   #ensureController(): AbortController {
-    this.#controller ??= createLossController(this.#lock.lossRecord, () => this.#lock.remainingMs);
+    this.#controller ??= createLossController(this.#lock.lossRecord, () => this.#lock.checkDeadline());
     return this.#controller;
   }
 }

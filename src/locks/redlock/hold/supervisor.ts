@@ -44,7 +44,7 @@ export class Supervisor implements Supervision {
     this.#cleanUps = [
       options.onFinish,
       cancellation.onCancel(() => this.#onCancel()),
-      held.onEnd(() => this.#watchMaxHold()),
+      held.upkeep.ensureNotifier().addListener(() => this.#watchMaxHold()),
     ];
     if (cancellation.isCancelled) this.#onCancel();
     if (held.lossRecord !== undefined) this.#watchMaxHold();
@@ -62,8 +62,10 @@ export class Supervisor implements Supervision {
 
   findLoss(): LockLost | undefined {
     const held = this.#held;
-    if (held.isTransferred) return undefined;
-    return held.isHeld && !held.context.cancellations.isClosed ? undefined : held.signal.reason;
+    if (held.state === 'transferred') return undefined;
+    return held.checkHeld() && !held.context.cancellations.isClosed
+      ? undefined
+      : held.upkeep.watchSignal().reason;
   }
 
   follow(work: Promise<unknown>): void {
@@ -75,11 +77,11 @@ export class Supervisor implements Supervision {
   }
 
   #remainingHoldMs(): number {
-    const { params, askedAtMs, world, lossRecord, mayExtend } = this.#held;
+    const { params, grant, context, lossRecord, mayExtend } = this.#held;
     if (params.maxHoldMs === Number.POSITIVE_INFINITY) return params.maxHoldMs;
     // The last lease expires a little early, to allow for clock drift.
     if (lossRecord?.reason === 'expired' && !mayExtend) return 0;
-    return askedAtMs + params.maxHoldMs - world.monotonicMs();
+    return grant.lease.since.monotonicMs + params.maxHoldMs - context.settings.world.monotonicMs();
   }
 
   #watchMaxHold(): void {
@@ -109,12 +111,12 @@ export class Supervisor implements Supervision {
   }
 
   #setTimer(callback: () => void, delayMs: number): void {
-    const timer = this.#held.world.setTimer(callback, delayMs, { keepsAlive: true });
+    const timer = this.#held.context.settings.world.setTimer(callback, delayMs, { keepsAlive: true });
     this.#cleanUps.push(() => timer.cancel());
   }
 
   #createLoss(detail: string): LockLost {
-    const { resources, nowMs } = this.#held;
-    return new LockLost({ resources, reason: 'expired', atMs: nowMs, detail });
+    const { resources, context } = this.#held;
+    return new LockLost({ resources, reason: 'expired', atMs: context.settings.world.nowMs(), detail });
   }
 }

@@ -8,6 +8,7 @@
  * timeout, or at once if that instance is known to be unresponsive.
  */
 import { Ballot, type BallotParams } from '../core/ballot.ts';
+import { Holder } from '../core/holder.ts';
 import { isQuorum } from '../core/quorum.ts';
 import {
   type Claim,
@@ -19,7 +20,9 @@ import {
 import {
   askedInstances,
   type InstanceState,
+  instancesWithoutLock,
   isHeldByOther,
+  isOver,
   type Round,
   type RoundEffect,
 } from '../core/round.ts';
@@ -32,6 +35,7 @@ import type { ServerHealth } from '../instance/server-health.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
 import { TIMER_RESOLUTION_MS, type TimedOperation } from '../scheduling/shared-timer.ts';
+import type { Grant } from './grant.ts';
 import { PendingReleases } from './pending-releases.ts';
 import { areClientsReconnecting, type QuorumContext } from './quorum-context.ts';
 import { verdictOf, voteInRound } from './verdict.ts';
@@ -68,7 +72,7 @@ type Rival = Extract<Vote, { kind: 'held' }> & { readonly value: string | undefi
 /** An unanswered request is resent after this many instance timeouts. The threshold then doubles each time. */
 const TIMEOUTS_BEFORE_FIRST_RESEND = 3;
 
-export class RoundRunner implements TimedOperation, GrantOwner {
+export class RoundRunner implements Grant, TimedOperation, GrantOwner {
   readonly claim: Claim;
   readonly ballot: Ballot;
   readonly #context: QuorumContext;
@@ -146,13 +150,11 @@ export class RoundRunner implements TimedOperation, GrantOwner {
     return this.ballot.token;
   }
 
-  /** The instances that were asked: only these can hold the lock. */
   get askedInstances(): readonly number[] {
     const { roundIfStarted } = this.ballot;
     return roundIfStarted === undefined ? this.#params.instancesToAsk : askedInstances(roundIfStarted);
   }
 
-  /** Whether an instance that was asked in this round may still grant the claim. */
   get mayGrantLate(): boolean {
     return !this.ballot.isUnanimous;
   }
@@ -168,7 +170,6 @@ export class RoundRunner implements TimedOperation, GrantOwner {
     return this.#pendingReleases;
   }
 
-  /** Whether any instance has answered anything but a grant. */
   get hasRefusal(): boolean {
     return this.ballot.roundIfStarted?.instanceStates.some(({ kind }) => kind === 'against') ?? false;
   }
@@ -263,7 +264,7 @@ export class RoundRunner implements TimedOperation, GrantOwner {
 
   onDue(): void {
     const { instanceStates, phase } = this.round;
-    if (phase === 'lost') this.#releaseUnanswered();
+    if (isOver(phase)) this.#releaseUnanswered();
     else if (instanceStates.some(isSpare)) this.#askSpares();
     else if (this.#isWorthWaiting()) this.#keepWaiting();
     else this.#timeOut();
@@ -363,10 +364,14 @@ export class RoundRunner implements TimedOperation, GrantOwner {
     }));
   }
 
-  /**
-   * Called when this round's lock is released, after which late grants are released too. An expired lock keeps them,
-   * because another process may have rebuilt it with the drop-in's `new Lock(…)`, and extended it.
-   */
+  createHolder(): Holder {
+    return new Holder(this.#context, this.ballot);
+  }
+
+  listInstancesWithoutLock(): readonly number[] {
+    return instancesWithoutLock(this.round);
+  }
+
   onLockReleased(): void {
     // The lock has been used, so undoing its adoption would make the ticket valid again.
     if (this.#params.undo !== undefined) this.pendingReleases.undoRequest = undefined;
@@ -401,7 +406,7 @@ export class RoundRunner implements TimedOperation, GrantOwner {
 
   onPossibleGrant(instance: number, answer: unknown): void {
     this.#params.onPossibleGrant?.(instance);
-    if (!this.#params.request.isAcquisition || this.ballot.phase !== 'lost') return;
+    if (!this.#params.request.isAcquisition || !isOver(this.ballot.phase)) return;
     // The ballot only releases the grants that it has counted as votes.
     if (isUnavailableVote(parseVote(answer))) this.pendingReleases.releaseLateGrant(instance);
   }
@@ -420,7 +425,7 @@ export class RoundRunner implements TimedOperation, GrantOwner {
         this.#ask(effect.instance);
         this.#scheduleReplyTimeout(settings.world.monotonicMs(), false);
       } else if (effect.kind === 'raise') this.#raiseFencingCounter(effect.instance, effect.token);
-      else if (before !== 'lost') this.#undoGrant(effect.instance);
+      else if (!isOver(before)) this.#undoGrant(effect.instance);
       else this.pendingReleases.releaseLateGrant(effect.instance);
     }
     if (before !== 'voting' || this.ballot.phase !== 'raising') return;

@@ -161,7 +161,8 @@ export class TidelockApplication extends Application<TidelockHandle> {
   }
 
   #holdOf({ resources, value, token, slot, remainingMs, held }: Lock, ttlMs: number): Hold {
-    const isShared = held?.claim?.mode === 'shared';
+    // Before 0.14, the claim was on the lock itself.
+    const isShared = (held?.grant ?? held)?.claim?.mode === 'shared';
     const untilMs = this.#clock.endOf(remainingMs);
     return { names: resources, value, token, slot, isShared, isRenewed: false, ttlMs, untilMs, remainingMs };
   }

@@ -160,14 +160,14 @@ describe('a voting round (one attempt to get a lock from a quorum of instances)'
     ]);
   });
 
-  it('releases a grant that arrives after the lock has been released or has expired', () => {
+  it('releases a grant that arrives after the lock has been released', () => {
     const events: RoundEvent[] = [
       vote(0, granted(8)),
       vote(1, granted(8)),
-      { kind: 'over' },
+      { kind: 'release' },
       vote(2, granted(7)),
     ];
-    expect(applyEvents(ruleOf(3), events).slice(2)).toEqual(['lost 8:', 'lost 8: release2']);
+    expect(applyEvents(ruleOf(3), events).slice(2)).toEqual(['released 8:', 'released 8: release2']);
   });
 
   it('is decided without contacting the remaining instances if the majority that was asked first agrees', () => {

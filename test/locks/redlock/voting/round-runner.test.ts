@@ -99,7 +99,7 @@ describe('RoundRunner', () => {
     runner.onLockReleased();
     expect(runner.isWon).toBe(false);
     await answer(3, 'granted 7');
-    expect(runner.round.phase).toBe('lost');
+    expect(runner.round.phase).toBe('released');
     expect(runner.round.instanceStates[3]?.kind).toBe('against');
   });
 });

@@ -1,0 +1,146 @@
+/**
+ * Asks all instances to confirm a held lock, either periodically or when the LockWatcher says so. On a server that is in its
+ * grace period, that request reclaims the lock, which is how a lock whose TTL exceeds the grace period survives data loss. The
+ * replies also tell a holder if its lock was removed. Without replies, it relies on the TTL.
+ */
+
+import type { Link } from '../../../base/structs/linked-list.ts';
+import type { Timer } from '../../../base/world.ts';
+import { graceEndIn, parseExtensionVote, type Vote } from '../core/vote.ts';
+import type { Verdict } from '../error.ts';
+import type { AnswerListener } from '../instance/request-batcher.ts';
+import type { KeptLock } from './lock-state.ts';
+import type { LockWatcher, RecordWatch, WatchedLock } from './lock-watcher.ts';
+
+const MAX_CONFIRMATION_INTERVAL_MS = 2_000;
+/** A holder confirms its lock at least this many times within one grace period. */
+const CONFIRMATIONS_PER_GRACE_PERIOD = 4;
+/** A poll skips an instance that has left this many requests unanswered, so that they don't pile up in its client. */
+const MAX_UNANSWERED_POLLS = 8;
+
+/** A polling lock confirms itself periodically. A resting one relies on another lock's polls (see lock-watcher.ts). */
+type Role =
+  | { readonly kind: 'polling'; readonly watch: RecordWatch }
+  | { readonly kind: 'resting'; readonly watch: RecordWatch; readonly link: Link<WatchedLock> };
+
+export class LockConfirmer implements WatchedLock {
+  readonly #lock: KeptLock;
+  readonly #watcher: LockWatcher;
+  readonly #isWatched: () => boolean;
+  #unansweredCounts: number[] | undefined;
+  #timer: Timer | undefined;
+  /** Undefined until the first poll is due, and again after `stop`. */
+  #role: Role | undefined;
+
+  /** @param isWatched whether somebody is waiting to hear of the lock's loss */
+  constructor(lock: KeptLock, watcher: LockWatcher, isWatched: () => boolean) {
+    this.#lock = lock;
+    this.#watcher = watcher;
+    this.#isWatched = isWatched;
+  }
+
+  /** Schedules the next poll, unless there is one. Call it again when the lock becomes watched. */
+  schedulePoll(): void {
+    const { settings, restartPolicy } = this.#lock.context;
+    if (this.#timer !== undefined || !this.#needsConfirmations()) return;
+    const intervalMs = Math.min(
+      MAX_CONFIRMATION_INTERVAL_MS,
+      restartPolicy.graceMs / CONFIRMATIONS_PER_GRACE_PERIOD,
+    );
+    this.#timer = settings.world.setTimer(() => this.#onPollDue(), intervalMs);
+  }
+
+  startPolling(watch: RecordWatch): void {
+    if (this.#role?.kind === 'resting') watch.resting.remove(this.#role.link);
+    this.#role = { kind: 'polling', watch };
+    this.#watcher.addPoller(watch);
+    // This lock may be taking over from one that another caller has released.
+    this.#lock.params.asyncContext.runInAsyncScope(() => this.#poll());
+  }
+
+  confirm(onAnswer?: (instance: number) => void): boolean {
+    return this.#needsConfirmations() && this.#sendConfirmation(Number.POSITIVE_INFINITY, onAnswer);
+  }
+
+  /** Confirms the lock even if it needs no polls. */
+  verify(): void {
+    if (this.#lock.context.safeguards.reasserts) this.#sendConfirmation(MAX_UNANSWERED_POLLS);
+  }
+
+  #sendConfirmation(maxUnanswered: number, onAnswer?: (instance: number) => void): boolean {
+    const { batchers, quorum } = this.#lock.context;
+    const request = this.#lock.holder.confirmation();
+    if (request === undefined) return false;
+    const { deadline } = this.#lock.holder;
+    const polledLease = deadline.lease;
+    const verdicts = batchers.map(
+      ({ instance }): Verdict => ({ instance: instance.name, kind: 'unanswered' }),
+    );
+    const unanswered = (this.#unansweredCounts ??= batchers.map(() => 0));
+    batchers.forEach((batcher, index) => {
+      if (unanswered[index]! >= maxUnanswered) return;
+      unanswered[index]!++;
+      const countAnswer: AnswerListener = (answer) => {
+        const vote = parseExtensionVote(answer);
+        unanswered[index] = 0;
+        verdicts[index] = { instance: batcher.instance.name, ...vote };
+        this.#notifyWatcher(index, vote, graceEndIn(answer));
+        // Until a quorum of instances reports that they no longer have the lock, no other client can acquire it.
+        const isLost = verdicts.filter(({ kind }) => kind === 'lost').length >= quorum.votes;
+        // A renewal outdates the earlier answers, because those instances may have got a copy since.
+        if (isLost && deadline.lease === polledLease) this.#lock.markLost(verdicts);
+        onAnswer?.(index);
+      };
+      batcher.send(request, countAnswer, this.#lock);
+    });
+    return true;
+  }
+
+  #notifyWatcher(instance: number, vote: Vote, graceEnd: string | undefined): void {
+    if (this.#role === undefined) return;
+    if (vote.kind === 'down') this.#watcher.onFailure(this.#role.watch, instance);
+    else if (graceEnd !== undefined) this.#watcher.onGracePeriod(this.#role.watch, instance, graceEnd);
+  }
+
+  stop(): void {
+    const role = this.#role;
+    this.#timer?.cancel();
+    if (role?.kind === 'resting') role.watch.resting.remove(role.link);
+    else if (role?.kind === 'polling') this.#watcher.removePoller(role.watch);
+    this.#role = undefined;
+  }
+
+  /** With `restart: 'nothing'` there is nothing to reclaim, so only a holder that is listening needs to ask. */
+  #needsConfirmations(): boolean {
+    const { safeguards, restartPolicy } = this.#lock.context;
+    return (
+      this.#lock.checkHeld() &&
+      safeguards.reasserts &&
+      (this.#isWatched() || restartPolicy.mode !== 'nothing')
+    );
+  }
+
+  #onPollDue(): void {
+    this.#timer = undefined;
+    if (!this.#lock.checkHeld()) return;
+    if (this.#role?.kind === 'polling') this.#poll();
+    else this.#pollOrRest();
+  }
+
+  #pollOrRest(): void {
+    const { grant } = this.#lock;
+    const watch = this.#role?.watch ?? this.#watcher.watchOf(grant.claim);
+    if (this.#isWatched() || this.#watcher.needsPoller(watch)) {
+      this.startPolling(watch);
+      return;
+    }
+    this.#role ??= { kind: 'resting', watch, link: watch.resting.add(this) };
+    // A grace period that was found before this lock began to rest may still concern it.
+    if (watch.graceFoundAtMs >= grant.lease.since.monotonicMs) this.confirm();
+  }
+
+  #poll(): void {
+    this.schedulePoll();
+    if (this.#needsConfirmations()) this.verify();
+  }
+}

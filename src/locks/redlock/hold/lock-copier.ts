@@ -1,0 +1,42 @@
+/** Copies a held lock to instances that don't have it, so that it survives the loss of one that granted it. */
+import type { Timer } from '../../../base/world.ts';
+import { parseVote } from '../core/vote.ts';
+import type { AnswerListener } from '../instance/request-batcher.ts';
+import type { KeptLock } from './lock-state.ts';
+
+/** A copy that a contender's grant has blocked is sent again after this delay, which doubles up to the limit. */
+const FIRST_RETRY_MS = 5;
+const MAX_RETRY_MS = 1_000;
+
+export class LockCopier {
+  readonly #lock: KeptLock;
+  /** The pending retry of each instance's copy. */
+  readonly #timers: (Timer | undefined)[] = [];
+
+  constructor(lock: KeptLock) {
+    this.#lock = lock;
+  }
+
+  copyTo(instances: readonly number[], retryMs = FIRST_RETRY_MS): void {
+    const request = instances.length > 0 ? this.#lock.holder.copy() : undefined;
+    if (request === undefined) return;
+    const { batchers } = this.#lock.context;
+    const onAnswer: AnswerListener = (answer, index) => {
+      const vote = parseVote(answer);
+      batchers[index]?.health.onVote(vote);
+      if (vote.kind === 'held' && this.#lock.checkHeld()) this.#retry(index, retryMs);
+    };
+    for (const index of instances) batchers[index]?.send(request, onAnswer, this.#lock);
+  }
+
+  stop(): void {
+    for (const timer of this.#timers) timer?.cancel();
+  }
+
+  #retry(instance: number, delayMs: number): void {
+    this.#timers[instance] ??= this.#lock.context.settings.world.setTimer(() => {
+      this.#timers[instance] = undefined;
+      this.copyTo([instance], Math.min(2 * delayMs, MAX_RETRY_MS));
+    }, delayMs);
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * Starts and stops the background work of a held lock: its signal and deadline timer, its copies and its confirmations. Most
+ * locks are released within milliseconds, so each is only created on demand. None of them keeps the process alive.
+ */
+import { type BlockingHolder, parseHolder } from '../failure/holder.ts';
+import type { TimedOperation } from '../scheduling/shared-timer.ts';
+import type { TurnHolder } from '../wait/local-queue.ts';
+import { LockConfirmer } from './lock-confirmer.ts';
+import { LockCopier } from './lock-copier.ts';
+import type { LossRecord } from './lock-loss.ts';
+import type { KeptLock } from './lock-state.ts';
+import type { LockWatcher } from './lock-watcher.ts';
+import { LossNotifier } from './loss-notifier.ts';
+
+/** The work starts this long after the grant. */
+const START_AFTER_MS = 10;
+/** However many callers in this process wait for a lock, they make it ask the servers at most this often. */
+const MIN_VERIFY_INTERVAL_MS = 50;
+
+export class LockUpkeep implements TimedOperation, TurnHolder {
+  readonly dueAtMs: number;
+  timerLink: TimedOperation['timerLink'];
+  readonly #lock: KeptLock;
+  readonly #watcher: LockWatcher;
+  #notifier: LossNotifier | undefined;
+  #copier: LockCopier | undefined;
+  #confirmer: LockConfirmer | undefined;
+  #onDue: (() => void) | undefined;
+  #verifiedAtMs: number;
+
+  constructor(lock: KeptLock, watcher: LockWatcher) {
+    const { since, ttlMs, driftMs } = lock.grant.lease;
+    this.#lock = lock;
+    this.#watcher = watcher;
+    this.#verifiedAtMs = since.monotonicMs;
+    this.dueAtMs = since.monotonicMs + Math.min(lock.grant.tookMs + START_AFTER_MS, ttlMs - driftMs);
+    lock.context.sharedTimer.add(this);
+  }
+
+  get hasSignal(): boolean {
+    return this.#notifier?.hasSignal === true;
+  }
+
+  get hasCopiedToSpares(): boolean {
+    return this.#copier !== undefined;
+  }
+
+  /** Whether any instance may have the lock, and not only those that were asked for the grant. */
+  get hasAskedAll(): boolean {
+    return this.#copier !== undefined || this.#confirmer !== undefined;
+  }
+
+  ensureNotifier(): LossNotifier {
+    return (this.#notifier ??= new LossNotifier(this.#lock));
+  }
+
+  ensureConfirmer(): LockConfirmer {
+    return (this.#confirmer ??= new LockConfirmer(this.#lock, this.#watcher, () => this.#isWatched()));
+  }
+
+  /** The first call copies the lock to the instances that weren't needed to win it. */
+  ensureCopier(): LockCopier {
+    if (this.#copier !== undefined) return this.#copier;
+    const { context, grant } = this.#lock;
+    this.#copier = new LockCopier(this.#lock);
+    if (context.batchers.length > 1) this.#copier.copyTo(grant.listInstancesWithoutLock());
+    return this.#copier;
+  }
+
+  /** Returns a signal that aborts with a LockLost when the lock is no longer held, and starts to watch for that. */
+  watchSignal(): AbortSignal {
+    const notifier = this.ensureNotifier();
+    const becomesWatched = this.#lock.checkHeld() && !notifier.hasSignal;
+    const signal = notifier.ensureSignal();
+    if (becomesWatched) {
+      notifier.restartTimer();
+      if (this.hasAskedAll) this.ensureConfirmer().schedulePoll();
+    }
+    return signal;
+  }
+
+  /** Calls back at some time before `atMs`, unless the lock has ended by then. If possible, that is when the other work starts. */
+  callBefore(atMs: number, callback: () => void): void {
+    const canWait = this.timerLink !== undefined && this.#onDue === undefined && this.dueAtMs < atMs;
+    if (canWait) this.#onDue = callback;
+    else callback();
+  }
+
+  onDue(): void {
+    this.#lock.params.asyncContext.runInAsyncScope(() => {
+      this.#onDue?.();
+      this.ensureCopier();
+      if (this.#notifier?.isTiming !== true) this.ensureNotifier().restartTimer();
+      this.ensureConfirmer().schedulePoll();
+    });
+  }
+
+  /** Confirms the lock even if it needs no polls, because another caller in this process is waiting for it. */
+  verify(): void {
+    const nowMs = this.#lock.context.settings.world.monotonicMs();
+    if (!this.#lock.checkHeld() || nowMs - this.#verifiedAtMs < MIN_VERIFY_INTERVAL_MS) return;
+    this.#verifiedAtMs = nowMs;
+    this.ensureCopier();
+    this.ensureConfirmer().verify();
+  }
+
+  describeHolder(): BlockingHolder {
+    const { claim, remainingMs } = this.#lock.holder.deadline;
+    return parseHolder(claim.value, remainingMs);
+  }
+
+  stop(): void {
+    this.#copier?.stop();
+    this.#confirmer?.stop();
+    this.#lock.context.sharedTimer.delete(this);
+  }
+
+  notify(loss: LossRecord): void {
+    this.#notifier?.notify(loss);
+  }
+
+  /** Whether somebody is waiting to hear of a loss. Renewals find one by themselves, so with `restart: 'nothing'` they don't count. */
+  #isWatched(): boolean {
+    const isRenewed =
+      this.#notifier?.hasListeners === true && this.#lock.context.restartPolicy.mode !== 'nothing';
+    return isRenewed || this.hasSignal;
+  }
+}
