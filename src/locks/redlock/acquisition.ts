@@ -1,6 +1,6 @@
 /**
  * Acquires a lock that needs more than one round, or that isn't a plain mutex. An uncontended mutex usually takes the
- * fast path in quorum-locks.ts instead. The steps are the same for every kind of lock, and kind/ has what differs:
+ * fast path (fast-path.ts) instead. The steps are the same for every kind of lock, and kind/ has what differs:
  *
  * 1. Wait for the caller's turn.
  * 2. Ask the instances in a round. If some have lost data, help them recover and ask again.
@@ -10,6 +10,7 @@
 import type { LockKind } from './kind/lock-kind.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
 import { sleep } from './scheduling/sleep.ts';
+import type { Grant } from './voting/grant.ts';
 import type { RoundRunner } from './voting/round-runner.ts';
 import type { Caller } from './wait/caller.ts';
 
@@ -20,11 +21,11 @@ import type { Caller } from './wait/caller.ts';
 const MAX_RECOVERIES = 3;
 
 /**
- * Resolves to the round that has won the lock.
- * @param lost a round that the fast path in QuorumLocks has already lost, which counts as the first attempt
+ * Resolves to the lock's grant.
+ * @param lost a round that the fast path has already lost, which counts as the first attempt
  * @throws LockUnavailable if `waitMs` runs out, or the signal's reason if it aborts
  */
-export async function acquire(caller: Caller, kind: LockKind, lost?: RoundRunner): Promise<RoundRunner> {
+export async function acquire(caller: Caller, kind: LockKind, lost?: RoundRunner): Promise<Grant> {
   let acquired: RoundRunner | undefined;
   let fastPathRound = lost;
   try {

@@ -218,3 +218,9 @@ function describeVerdict(verdict: Verdict): string {
   const cause = verdict.connectionError?.message ?? '';
   return cause === '' || said.includes(cause) ? said : `${said}: ${cause}`;
 }
+
+/** Rethrows the error, unless it only means that someone else holds the lock. */
+export function ignoreContention(error: unknown): undefined {
+  if (error instanceof LockUnavailable && error.isContention) return undefined;
+  throw error;
+}

@@ -5,12 +5,16 @@
  * It never gets a new lock because the old one was lost. A new token would carry the callback's stale reads past a fence.
  */
 
+import { driftAllowanceMs } from './core/ballot.ts';
+import { extendLock } from './hold/extension.ts';
 import type { HeldLock } from './hold/held-lock.ts';
 import { lockScopes } from './hold/scope.ts';
-import type { Lock } from './lock.ts';
+import { Lock } from './lock.ts';
+import type { LockRequest } from './lock-request.ts';
+import type { LockOptions } from './option.ts';
 
 /** The resources that a lock covers, and its kind. */
-export interface LockCoverage {
+interface LockCoverage {
   readonly resources: readonly string[];
   /** Permits of a semaphore; 0 for a mutex. */
   readonly permits: number;
@@ -20,8 +24,23 @@ export interface LockCoverage {
 export class ReentrantLocks {
   readonly #outerLocks = new WeakMap<HeldLock, { readonly outer: Lock; readonly coverage: LockCoverage }>();
 
-  add(outer: Lock, coverage: LockCoverage): void {
-    this.#outerLocks.set(outer.held, { outer, coverage });
+  add(outer: Lock, { permits = 0, shared = false }: LockOptions): void {
+    this.#outerLocks.set(outer.held, {
+      outer,
+      coverage: { resources: outer.resources, permits, isShared: shared },
+    });
+  }
+
+  /** Resolves to a new handle on an enclosing callback's lock, after extending it if necessary. Returns undefined if there is none. */
+  reenter({ resources, options }: LockRequest): Promise<Lock> | undefined {
+    const { reentrant, permits, shared: isShared, ttlMs, minValidityMs, signal } = options;
+    const held = reentrant ? this.#find({ resources, permits, isShared }) : undefined;
+    if (held === undefined) return undefined;
+    const lock = new Lock(held, { isNested: true });
+    if (held.checkDeadline() >= ttlMs - driftAllowanceMs(held.context, ttlMs)) return Promise.resolve(lock);
+    return extendLock(held, { ttlMs, minValidityMs, ...(signal !== undefined && { signal }) }).then(
+      () => lock,
+    );
   }
 
   /**
@@ -30,7 +49,7 @@ export class ReentrantLocks {
    * @throws RangeError if it covers only part of the request, or is a read lock where a write lock is requested, because the
    * caller would wait for itself
    */
-  find(wanted: LockCoverage): HeldLock | undefined {
+  #find(wanted: LockCoverage): HeldLock | undefined {
     for (const held of lockScopes.enclosing()) {
       const entry = this.#outerLocks.get(held);
       if (entry?.coverage.permits !== wanted.permits || entry.outer.isGivenUp) continue;

@@ -34,7 +34,7 @@ export interface ExclusiveParams {
   readonly queue?: LockQueue | undefined;
   /** Channels to listen on besides those of the resources. */
   readonly otherChannels?: readonly string[];
-  /** The turn that the fast path in QuorumLocks has already taken. */
+  /** The turn that the fast path has already taken. */
   readonly turn?: Turn | undefined;
 }
 

@@ -1,0 +1,28 @@
+/** Traces a call that acquires a lock. */
+import { ignoreContention } from '../error.ts';
+import type { EventReporter } from './event-reporter.ts';
+
+interface TracedCall {
+  readonly resources: readonly string[];
+  /** For `tryAcquire`, contention isn't recorded as an error in the span, and is rethrown after it. */
+  readonly isTry: boolean;
+  readonly caller: { readonly attempts: number };
+}
+
+export async function traceAcquisition<Lock extends { readonly token: number }>(
+  reporter: EventReporter,
+  { resources, isTry, caller }: TracedCall,
+  run: () => Promise<Lock>,
+): Promise<Lock> {
+  let outcome: Promise<Lock> | undefined;
+  const describe = (lock: Lock | undefined) => ({
+    outcome: lock === undefined ? 'refused' : 'granted',
+    token: lock?.token ?? 0,
+    attempts: caller.attempts,
+  });
+  await reporter.span({ operation: 'acquire', resources, describe }, () => {
+    outcome = run();
+    return isTry ? outcome.catch(ignoreContention) : outcome;
+  });
+  return outcome as Promise<Lock>;
+}
