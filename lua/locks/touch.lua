@@ -9,6 +9,7 @@
 --- @include "part/held"
 
 local value, ttl_ms, own = ARGV[3], ARGV[4], {}
+local is_release = ttl_ms == '0'
 for i = 2, #KEYS do
   local held = holds(KEYS[i], value)
   if type(held) == 'string' then
@@ -16,11 +17,11 @@ for i = 2, #KEYS do
   end
   own[#own + 1] = held and KEYS[i] or nil
 end
-if ttl_ms ~= '0' and #own < #KEYS - 1 then
+if not is_release and #own < #KEYS - 1 then
   return tagged('lost')
 end
 for _, lock in ipairs(own) do
-  if ttl_ms ~= '0' then
+  if not is_release then
     lengthen(lock, value, ttl_ms, is_shared(lock))
   elseif is_shared(lock) then
     redis.call('ZREM', lock, value)
@@ -28,4 +29,4 @@ for _, lock in ipairs(own) do
     redis.call('DEL', lock)
   end
 end
-return tagged(ttl_ms == '0' and 'released ' .. #own or 'extended')
+return tagged(is_release and 'released ' .. #own or 'extended')

@@ -174,7 +174,10 @@ export function extendRequest(claim: Claim, { ttlMs, token, action, insistsOn = 
   };
 }
 
-/** Extends a lock, or releases it if `ttlMs` is 0, without naming any key but the lock's own. */
+/** The TTL that makes touch.lua release a lock. */
+const RELEASE_TTL_MS = 0;
+
+/** Extends a lock, or releases it for `RELEASE_TTL_MS`, without naming any key but the lock's own. */
 export function lockKeyOnlyExtendRequest(claim: Claim, ttlMs: number): LeaseRequest {
   const keys = claim.resources.map(({ lock }) => lock);
   const args = [claim.value, String(ttlMs)];
@@ -315,7 +318,7 @@ export function releaseRequest(
     retryForMs: ttlMs,
     // The retries leave the tombstone once the migration is over.
     fallback: (answer) =>
-      ttlMs > 0 && isSlotMigrationError(answer) ? lockKeyOnlyExtendRequest(claim, 0) : undefined,
+      ttlMs > 0 && isSlotMigrationError(answer) ? lockKeyOnlyExtendRequest(claim, RELEASE_TTL_MS) : undefined,
   };
 }
 
@@ -331,7 +334,7 @@ export function uncontendedReleaseRequest(claim: Claim, ttlMs: number): Request 
     retryForMs: ttlMs,
     fallback: (answer) => {
       if (hasKeyword(answer, 'again')) return releaseRequest(claim, 'waiters', ttlMs);
-      return isSlotMigrationError(answer) ? lockKeyOnlyExtendRequest(claim, 0) : undefined;
+      return isSlotMigrationError(answer) ? lockKeyOnlyExtendRequest(claim, RELEASE_TTL_MS) : undefined;
     },
   };
 }
