@@ -55,11 +55,15 @@ for (const [name, Client] of [
     return fixture(engine, client, () => client.disconnect());
   });
 
-  instanceContract(`${name} with a keyPrefix`, async () => {
-    const engine = new Engine();
-    const client = new Client({ ...engine.ioredis(), keyPrefix: '' });
-    return fixture(engine, client, () => client.disconnect());
-  });
+  instanceContract(
+    `${name} with a keyPrefix`,
+    async () => {
+      const engine = new Engine();
+      const client = new Client({ ...engine.ioredis(), keyPrefix: 'app:' });
+      return fixture(engine, client, () => client.disconnect());
+    },
+    { keyPrefix: 'app:' },
+  );
 
   instanceContract(`${name} over TCP`, async () => {
     const engine = new Engine();

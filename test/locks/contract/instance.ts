@@ -17,6 +17,8 @@ export interface InstanceFixture {
 export interface InstanceCapabilities {
   /** Whether it supports pub/sub. Default true. */
   readonly subscribes?: boolean;
+  /** The prefix that its client adds to keys, and so to the channels that scripts derive from them. */
+  readonly keyPrefix?: string;
 }
 
 const scripts = loadScripts();
@@ -28,7 +30,7 @@ const ACQUIRE = ['', 'prefixed', 'record', '0', '86400000', '1', 'me', '10000', 
 export function instanceContract(
   title: string,
   open: () => Promise<InstanceFixture>,
-  { subscribes = true }: InstanceCapabilities = {},
+  { subscribes = true, keyPrefix = '' }: InstanceCapabilities = {},
 ): void {
   describe(title, () => {
     let fixture: InstanceFixture;
@@ -72,7 +74,7 @@ export function instanceContract(
 
     it('passes keys and arguments to a script, and returns its reply', async () => {
       const reply = await run('return {KEYS[1], ARGV[1], #KEYS, #ARGV}', ['{a}'], ['é', '']);
-      expect(reply).toEqual(['{a}', 'é', 1, 2]);
+      expect(reply).toEqual([`${keyPrefix}{a}`, 'é', 1, 2]);
     });
 
     it('runs the acquire and release scripts', async () => {
@@ -90,7 +92,7 @@ export function instanceContract(
       const source = `return {KEYS[1], ${Math.trunc(7)}}`;
       await run(source);
       await fixture.forgetScripts();
-      expect(await run(source)).toEqual(['{a}', 7]);
+      expect(await run(source)).toEqual([`${keyPrefix}{a}`, 7]);
     });
 
     it('completes many concurrent calls after the script cache is flushed', async () => {
