@@ -14,10 +14,7 @@ import { inboxChannelOf } from './wait/queue-entry.ts';
 /** Takes the caller's turn in this process if the request qualifies for the fast path. */
 export function takeTurnIfUncontended(services: SharedServices, request: LockRequest): Turn | undefined {
   const { releaseFeed, localQueue, clientId } = services;
-  const { reporter } = services.context;
   if (!isPlainMutex(request) || request.options.reentrant) return undefined;
-  // Skip the fast path if there are event listeners, because they expect to be called in the caller's async context.
-  if (reporter.rounds.hasListeners || reporter.grants.hasListeners) return undefined;
   if (request.options.waitMs === 0) return NO_TURN;
   const keys = request.keys[0]!;
   const wasContended =

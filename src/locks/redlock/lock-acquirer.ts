@@ -63,12 +63,12 @@ export class LockAcquirer {
       });
   }
 
-  /** @param fastPath the turn that the fast path has taken, and the round that it has lost */
+  /** @param fastPath the turn that the fast path has taken, and the round that it has lost, if it has run one */
   runGeneralPath(
     request: LockRequest,
-    fastPath?: { readonly turn: Turn; readonly lost: RoundRunner },
+    fastPath?: { readonly turn: Turn; readonly lost?: RoundRunner },
   ): Promise<Lock> {
-    const { resources, isTry = false, calledAtMs = fastPath?.lost.lease.since.monotonicMs } = request;
+    const { resources, isTry = false, calledAtMs = fastPath?.lost?.lease.since.monotonicMs } = request;
     const caller = new Caller(this.#services, request, calledAtMs);
     const run = async () => {
       this.#work.addAcquisition();
@@ -76,12 +76,13 @@ export class LockAcquirer {
         const kind = this.#lockKinds.create(caller, request, fastPath?.turn);
         const grant = await acquire(caller, kind, fastPath?.lost);
         const [{ attempts, waitedMs }, { turn, channels }] = [caller, kind];
+        const wasUncontended = fastPath !== undefined && attempts === 1;
         return this.registry.createLock(request, grant, {
           turn,
           channels,
           attempts,
           waitedMs,
-          wasUncontended: false,
+          wasUncontended,
         });
       } finally {
         this.#work.removeAcquisition();
@@ -93,8 +94,10 @@ export class LockAcquirer {
 
   #start(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
     const turn = takeTurnIfUncontended(this.#services, request);
-    if (turn === undefined) {
-      resolve(this.reentrantLocks.reenter(request) ?? this.runGeneralPath(request));
+    const { rounds, grants } = this.context.reporter;
+    // Listeners expect the caller's async context, which only the general path keeps.
+    if (turn === undefined || rounds.hasListeners || grants.hasListeners) {
+      resolve(this.reentrantLocks.reenter(request) ?? this.runGeneralPath(request, turn && { turn }));
       return;
     }
     const round = createFirstRound(this.context, request);

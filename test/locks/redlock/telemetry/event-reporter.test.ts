@@ -4,11 +4,13 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { describe, expect, it } from 'vitest';
 import type { QuorumLocks } from '../../../../src/locks/redlock/quorum-locks.ts';
 import { LOCK_CHANNELS, type LockEvent } from '../../../../src/locks/redlock/telemetry/event.ts';
+import type { RedlockOptions } from '../../../../src/redlock.ts';
 import {
   advanceTime,
   advanceUntilSettled,
   flushPending,
   quorumFixture,
+  serviceFixture,
 } from '../../../support/redlock/quorum.ts';
 
 /** Runs a scenario while subscribed to every channel, and returns the events. */
@@ -148,4 +150,21 @@ describe('telemetry', () => {
     );
     expect(contexts).toEqual(['the caller']);
   });
+});
+
+it('sends the same scripts for an uncontended lock with and without telemetry', async () => {
+  const listScripts = async (options: RedlockOptions) => {
+    const { pod, node } = serviceFixture();
+    const names: string[] = [];
+    const locks = pod(options, (instance) => ({
+      ...instance,
+      evaluate: (script, ...rest) => names.push(script.name) && node.instance.evaluate(script, ...rest),
+    }));
+    await locks.using('a', () => {});
+    await locks.tryUsing('a', () => {});
+    return names;
+  };
+  const plain = await listScripts({});
+  expect(plain.at(-1)).toBe('unlock');
+  expect(await listScripts({ telemetry: { span: (_, run) => run(), record() {} } })).toEqual(plain);
 });
