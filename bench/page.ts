@@ -12,7 +12,7 @@ const PAGE = 'docs/performance.md';
 const LOCK_LIBRARIES = '^(tidelock($|, `using|, permits|/)|redlock 5|redis-semaphore)';
 const AUTO_PIPELINING = ', auto-pipelining';
 const WARM_WORKLOADS = 'distant|warm|busy';
-const WARM_COLUMNS = columns(['With a round trip', 0, 1], ['On loopback', 1, 1], ['64 names at once', 2, 1]);
+const RATE_TITLES = ['With a round trip', 'On loopback', '64 names at once', '512 names, 20 ms of work'];
 
 interface Table {
   /** A file in bench/, and its arguments. */
@@ -39,7 +39,7 @@ const TABLES: Readonly<Record<string, Table>> = {
       '2',
       '^(tidelock($|, `using)|redlock 5|redis-semaphore)',
       '5',
-      WARM_WORKLOADS,
+      `${WARM_WORKLOADS}|working`,
     ],
     build: bestLockRates,
   },
@@ -84,7 +84,7 @@ function columns(...wanted: readonly (readonly [title: string, grid: number, col
 
 /** Gives each peer the better of its rates with and without auto-pipelining. */
 function bestLockRates(grids: readonly Grid[]): Grid {
-  const grid = WARM_COLUMNS(grids);
+  const grid = columns(...grids.map((_, at) => [RATE_TITLES[at]!, at, 1] as const))(grids);
   const parseRate = (cell: string) => Number(cell.replaceAll(',', ''));
   return grid
     .filter(([label]) => !label!.endsWith(AUTO_PIPELINING))

@@ -1,6 +1,7 @@
 /**
  * Uncontended locks: one at a time in a warm process, with a round trip of about 0.5 ms and over loopback; one at a
- * time and 64 at once in a process that has just started; and 64 at once in a warm one. Every lock has a new name, as it
+ * time and 64 at once in a process that has just started; 64 at once in a warm one; and 512 at once, each held for 20 ms.
+ * Every lock has a new name, as it
  * does in a service that locks each order. In each round, every library gets a new process. The warm ones then take turns in
  * slices of about 50 ms, so that changes in the machine's speed affect all alike. Each figure is the median of all slices.
  * Options: the number of rounds, a pattern for the names of the libraries to run, the number of redis-servers, and a
@@ -8,6 +9,7 @@
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { median, printGrid } from '../part/table.ts';
@@ -21,10 +23,13 @@ const WORKLOADS = {
   alone: { title: 'a new process, one lock at a time', names: 1, warmUps: 0, locks: 4_000, slices: 1 },
   together: { title: 'a new process, 64 names at once', names: 64, warmUps: 0, locks: 4_000, slices: 1 },
   busy: { title: 'a warm process, 64 names at once', names: 64, warmUps: 16_000, locks: 1_920, slices: 10 },
+  working: { title: '512 names at once, 20 ms of work', names: 512, warmUps: 8_192, locks: 4_096, slices: 5 },
 } as const;
 type Workload = keyof typeof WORKLOADS;
 /** The proxy's own hops and the imprecision of its sleep add the rest of the 0.5 ms. */
 const DELAY_MS = 0.35;
+/** Long enough for tidelock to copy a lock to the servers that it hasn't asked. */
+const WORK_MS = 20;
 
 interface Measurement {
   readonly rate: number;
@@ -50,17 +55,22 @@ async function prepare(
   const admin = new Redis(ports[0]!);
   const tookMs: number[] = [];
   const { names, warmUps, locks } = WORKLOADS[work];
+  const hold = (startMs: number) => {
+    tookMs.push(performance.now() - startMs);
+    return work === 'working' ? sleep(WORK_MS) : undefined;
+  };
   let orders = 0;
   const cycles = async (count: number) => {
     for (let i = 0; i < count; i++) {
       const startMs = performance.now();
       const resource = `order:${process.pid}:${orders++}`;
       if (using !== undefined) {
-        await using(resource, () => void tookMs.push(performance.now() - startMs));
+        await using(resource, () => hold(startMs));
         continue;
       }
       const release = await player.acquire(resource);
-      tookMs.push(performance.now() - startMs);
+      const working = hold(startMs);
+      if (working !== undefined) await working;
       await release();
     }
   };
