@@ -38,6 +38,17 @@ const SCRIPT_BY_SHA1: ReadonlyMap<string, ScriptName> = new Map([
   // The scripts that have changed since 0.12, because tidelock-redlock may be older than the explorer.
   ['15f22b2336127384a006dc29fbc65c6e212632b4', 'check'],
   ['b73e246fe975d4dd76aa693247e13410f9309d00', 'schedule'],
+  // Since 0.13.
+  ['2f9a42810848c51457c3c33bb05411d79e2861ea', 'acquire'],
+  ['35c7c6ca4a0313ae1a197087b52109bb6e9862fc', 'adopt'],
+  ['ab25cf23133bbbf8b9055a3c30cae714c4b816e1', 'check'],
+  ['f8d60ec7135921361709886967a296b636eeadc6', 'extend'],
+  ['0d09df1783248c3a9c10d4e724cf1b19998d33dd', 'join'],
+  ['fd19b7f76efb8861904460a7e84c74a8140a21b9', 'raise'],
+  ['e65012119259cf2d1f873be177a0d7aa01f18f51', 'release'],
+  ['cef1694ae96889cb49b0b47566bcb05e7fe52629', 'share'],
+  ['ba299de348fa4eb698ad9349aecfaf4bc124932e', 'touch'],
+  ['18b536f9249eb33bfd63b5aaad0690aebf8ee7aa', 'wait'],
 ]);
 
 const ENTER_SHA1 = createHash('sha1').update(enter).digest('hex');

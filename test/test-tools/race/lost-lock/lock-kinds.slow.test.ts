@@ -126,7 +126,7 @@ it('replays a code from tidelock 0.11, in which each request of a lock is a step
 it.each<readonly [string, (locks: Redlock, work: Work) => Promise<unknown>]>([
   ['using', (locks, work) => locks.using('it', work)],
   ['runOnce', (locks, work) => locks.runOnce('it', { periodMs: 60_000 }, work)],
-])('treats %s from tidelock-redlock 0.12 like the current one', async (_, lock) => {
+])('treats %s from tidelock-redlock 0.12 and 0.13 like the current one', async (_, lock) => {
   const findRace = async (Locks: typeof Redlock) => {
     const add = (redis: Redis) => lock(new Locks([redis]), () => count(redis));
     const { schedule, message } = await explore({ clients: [add, add], ...LOST_LOCK }).catch(
@@ -136,7 +136,9 @@ it.each<readonly [string, (locks: Redlock, work: Work) => Promise<unknown>]>([
     expect(message).not.toContain('EVAL');
     return schedule;
   };
-  expect(await findRace(RELEASES['0.12.0'].Redlock)).toBe(await findRace(Redlock));
+  const schedule = await findRace(Redlock);
+  for (const version of ['0.12.0', '0.13.0'] as const)
+    expect(await findRace(RELEASES[version].Redlock)).toBe(schedule);
 });
 
 it('lets a writer in while a reader that has lost its lock is still reading', async () => {
