@@ -1,5 +1,6 @@
 /**
- * Measures everything in docs/performance.md, and rewrites its tables. Run it on an idle machine, with `npm run bench -- page`.
+ * Measures everything in docs/performance.md and bench/README.md, and rewrites their tables. Run it on an idle machine,
+ * with `npm run bench -- page`.
  * To repeat some tables only, pass their names: `npm run ts -- bench/page.ts locks restart`.
  */
 import { execFileSync } from 'node:child_process';
@@ -8,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Grid } from './part/table.ts';
 
-const PAGE = 'docs/performance.md';
+const PAGES = ['docs/performance.md', 'bench/README.md'];
 const LOCK_LIBRARIES = '^(tidelock($|, `using|, permits|/)|redlock 5|redis-semaphore)';
 const AUTO_PIPELINING = ', auto-pipelining';
 const WARM_WORKLOADS = 'distant|warm|busy';
@@ -139,11 +140,11 @@ function measure({ command: [file, ...args], build = (grids) => grids.at(-1)! }:
 function writeTable(name: string, [head = [], ...rows]: Grid): void {
   const lines = [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |\n`);
   const place = new RegExp(`(<!-- table: ${name} -->\\n\\n)(\\|.*\\n)+`);
-  const page = readFileSync(PAGE, 'utf8');
-  if (!place.test(page)) throw new Error(`${PAGE} has no table named ${name}`);
+  const page = PAGES.find((path) => place.test(readFileSync(path, 'utf8')));
+  if (page === undefined) throw new Error(`No page has a table named ${name}`);
   writeFileSync(
-    PAGE,
-    page.replace(place, (_, marker) => marker + lines.join('')),
+    page,
+    readFileSync(page, 'utf8').replace(place, (_, marker) => marker + lines.join('')),
   );
 }
 

@@ -1,4 +1,4 @@
-# Publishes tidelock and tidelock-redlock to npm when a version tag is pushed. docs/releasing.md lists the steps.
+# Publishes tidelock and tidelock-redlock to npm when a version tag is pushed. build/releasing.md lists the steps.
 name: Release
 
 on:
@@ -37,7 +37,7 @@ jobs:
             exit 1
           fi
           if ! jq -e .repository package.json >/dev/null; then
-            echo "::error::Provenance requires the repository field in package.json. See docs/releasing.md."
+            echo "::error::Provenance requires the repository field in package.json. See build/releasing.md."
             exit 1
           fi
       - run: npm ci

@@ -1,4 +1,4 @@
-# Publishes the manual and the playground to GitHub Pages. docs/releasing.md says how to turn that on.
+# Publishes the manual and the playground to GitHub Pages. build/releasing.md says how to turn that on.
 name: Site
 
 on:

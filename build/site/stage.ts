@@ -14,7 +14,7 @@ export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 export const STAGING_DIRECTORY = join(ROOT, 'docs/.vitepress/stage');
 
 /** The site contains these, and everything that they link to. */
-const SITE_ENTRY_PATHS = ['README.md', 'docs/README.md', 'examples'];
+const SITE_ENTRY_PATHS = ['README.md', 'docs/README.md', 'examples/README.md'];
 
 export async function stageSite(): Promise<void> {
   rmSync(STAGING_DIRECTORY, { recursive: true, force: true });

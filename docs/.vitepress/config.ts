@@ -45,7 +45,7 @@ export default defineConfig({
     logo: { src: '/icon.svg', alt: '' },
     nav: [
       { text: 'Manual', link: linkTo(CONTENTS_PAGE) },
-      { text: 'Examples', link: '/examples/' },
+      { text: 'Examples', link: '/examples/README' },
       // A target keeps VitePress's router from handling the link.
       { text: 'Playground', link: '/play/index.html', target: '_self' },
       { text: 'Changelog', link: '/CHANGELOG' },

@@ -114,7 +114,7 @@ export const searchOptions = {
     /^((lua|mak|redis|run|script|server|set|support|test|work)( |$))+$/.test(term) ? 0.25 : 1,
   // Guides and recipes rank above the reference, and both rank above the pages for contributors.
   boostDocument: (id: string) => {
-    if (/^\/(CHANGELOG|CONTRIBUTING|docs\/architecture)\./.test(id)) return 0.3;
+    if (/^\/(CHANGELOG|CONTRIBUTING|docs\/upgrading)\./.test(id)) return 0.3;
     if (!id.startsWith('/docs/') || /^\/docs\/(reference\/lab|locks\/lock-internals)\./.test(id)) return 0.5;
     return id.startsWith('/docs/reference/') ? 0.7 : 1;
   },

@@ -1,5 +1,5 @@
 /** The table of contents lists every page of the manual, and every link leads to a file and a heading that exist. */
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { CONTENTS_PAGE, readContents } from '../../docs/.vitepress/contents.ts';
@@ -24,8 +24,23 @@ it('the table of contents lists every page once', () => {
   expect([CONTENTS_PAGE, ...listed].toSorted()).toEqual(PAGES.toSorted());
 });
 
-/** The manual relies on these for the details of the locks. */
-const CODE_READMES = ['lua/locks/README.md', 'src/locks/README.md', 'test/locks/model/README.md'];
+it('the index of the examples lists each of them once', () => {
+  const listed = linksOf(readProjectFile('examples/README.md'), 'examples/README.md').map(
+    ({ target }) => target,
+  );
+  expect([...listed, 'README.md'].toSorted()).toEqual(readdirSync(join(ROOT, 'examples')).toSorted());
+});
+
+/** The manual relies on these for its details. */
+const CODE_READMES = [
+  'bench/README.md',
+  'build/releasing.md',
+  'examples/README.md',
+  'src/README.md',
+  'lua/locks/README.md',
+  'src/locks/README.md',
+  'test/locks/model/README.md',
+];
 
 it.each(['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...CODE_READMES, ...PAGES])(
   '%s has no dead links',
