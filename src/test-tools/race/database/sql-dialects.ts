@@ -127,13 +127,15 @@ function checkNoTriggers([trigger]: readonly Row[]): void {
 }
 
 const MYSQL: Dialect = {
+  // A correlated subquery would make MariaDB open every table again for each column, which takes seconds.
   columnsSql: `
     SELECT c.table_name AS tbl, c.column_name AS col, c.extra REGEXP '(VIRTUAL|STORED) GENERATED' AS computed,
-      IF(c.extra LIKE '%auto_increment%', c.table_name, (SELECT MIN(k.referenced_table_name)
-        FROM information_schema.key_column_usage k
-        WHERE k.table_schema = c.table_schema AND k.table_name = c.table_name AND k.column_name = c.column_name)) AS ids
+      IF(c.extra LIKE '%auto_increment%', c.table_name, k.parent) AS ids
     FROM information_schema.columns c JOIN information_schema.tables t USING (table_schema, table_name)
-    WHERE c.table_schema = DATABASE() AND t.table_type = 'BASE TABLE' ORDER BY 1, c.ordinal_position`,
+      LEFT JOIN (SELECT table_name AS tbl, column_name AS col, MIN(referenced_table_name) AS parent
+        FROM information_schema.key_column_usage WHERE table_schema = DATABASE() GROUP BY 1, 2) k
+      ON k.tbl = c.table_name AND k.col = c.column_name
+    WHERE c.table_schema = DATABASE() AND t.table_schema = DATABASE() AND t.table_type = 'BASE TABLE' ORDER BY 1, c.ordinal_position`,
   readTables: (catalogue) => readEachTable(catalogue, '`'),
   *saveTables(catalogue) {
     checkNoTriggers(
