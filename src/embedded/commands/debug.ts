@@ -233,11 +233,11 @@ function reload({ server }: Context, args: readonly ByteString[]): Reply {
 
 /** Implements DEBUG OBJECT. The address and serialized length are placeholders, since our values have neither. */
 function describeObject(ctx: Context, key: ByteString): Reply {
-  const value = ctx.db.peek(key);
-  if (value === undefined) throw NO_SUCH_KEY;
+  const found = ctx.db.peekIgnoringExpiry(key);
+  if (found === undefined) throw NO_SUCH_KEY;
   const mark = ctx.db.accessStampOf(key) ?? 0;
   const idle = decodeIdleAndFrequency(ctx.keyspace, mark).idleSeconds ?? 0;
-  const encoding = encodingOf(value, ctx.server, { key, hasTtl: ctx.db.expiryOf(key) !== undefined });
+  const encoding = encodingOf(found.value, ctx.server, { key, hasTtl: found.hasTtl });
   return new Status(
     bytes(
       `Value at:0x000000000000 refcount:1 encoding:${encoding} serializedlength:0 lru:${mark % 2 ** 24} lru_seconds_idle:${idle}`,

@@ -116,7 +116,7 @@ export class Database {
     if (slot >= 0) this.#snapshotWalk.slotWalk.beforeSlotChange(slot);
   }
 
-  /** Looks up a key without counting a hit or updating its access time. Used by OBJECT, DEBUG and SCAN TYPE. */
+  /** Looks up a key without counting a hit or updating its access time. Used by OBJECT and SCAN TYPE. */
   peek(key: ByteString): Value | undefined {
     const slot = this.#liveSlot(key);
     return slot < 0 ? undefined : this.#values[slot];
@@ -126,6 +126,14 @@ export class Database {
   peekWithoutDeleting(key: ByteString): Value | undefined {
     const slot = this.#slotOf(key);
     return slot < 0 || this.#isExpired(slot) ? undefined : this.#values[slot];
+  }
+
+  /** Looks up a key even if it has expired but hasn't been deleted yet, as DEBUG does. */
+  peekIgnoringExpiry(key: ByteString): { readonly value: Value; readonly hasTtl: boolean } | undefined {
+    const slot = this.#slotOf(key);
+    return slot < 0
+      ? undefined
+      : { value: this.#values[slot]!, hasTtl: this.#expiryHeap.get(slot) !== undefined };
   }
 
   has(key: ByteString): boolean {

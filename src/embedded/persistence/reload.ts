@@ -27,8 +27,7 @@ export function reloadSnapshot(
   const loader = new DatasetLoader(core, { budget: new LoadBudget(dropData), keepsExpired });
   if (typeof source === 'string') readRdbFileSync(source, loader);
   else readRdbBytesSync(source, loader);
-  if (options.keepsExistingKeys && !options.replacesExistingKeys && loader.hasKeyConflicts)
-    throw RDB_NOT_LOADED;
+  if (options.keepsExistingKeys && !options.replacesExistingKeys && loader.hasConflicts) throw RDB_NOT_LOADED;
   return loader.finish({ keepsData: options.keepsExistingKeys === true });
 }
 

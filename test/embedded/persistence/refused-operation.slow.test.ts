@@ -70,6 +70,14 @@ it('DEBUG RELOAD NOFLUSH without MERGE refuses to overwrite a key', async () => 
   expect(engine.call('GET', 'k')).toBe('new');
 });
 
+it('DEBUG RELOAD NOFLUSH only replaces a function library with MERGE', () => {
+  const engine = new Engine();
+  engine.call('FUNCTION', 'LOAD', "#!lua name=l\nredis.register_function('f', function() return 1 end)");
+  expect(() => engine.call('DEBUG', 'RELOAD', 'NOFLUSH')).toThrow('Error trying to load the RDB dump');
+  expect(engine.call('DEBUG', 'RELOAD', 'NOFLUSH', 'MERGE')).toBe('OK');
+  expect(engine.call('FCALL', 'f', 0)).toBe(1);
+});
+
 it('DEBUG RELOAD NOFLUSH adds the keys of the snapshot, with their TTLs, to those in memory', async () => {
   await using engine = await openWithUnsavedChange();
   engine.call('EXPIRE', 'k', 3600);

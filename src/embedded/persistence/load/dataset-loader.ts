@@ -15,6 +15,7 @@ import { elementCount, type ObjectValue, type Value } from '../../keyspace/value
 import type { KeyMetadata, RdbVisitor } from '../../rdb/file/file-parser.ts';
 import { writeLibraries } from '../../rdb/file/function-payload.ts';
 import type { RdbCollection, RdbValue } from '../../rdb/value/rdb-value.ts';
+import { parseLibraryShebang } from '../../scripting/function/library-shebang.ts';
 import { addPart, type ValueContext, valueFromRdb } from '../value/from-rdb.ts';
 import { type DroppedData, DroppedTally } from './dropped-data.ts';
 import { DOES_NOT_FIT, LoadBudget } from './load-budget.ts';
@@ -211,8 +212,11 @@ export class DatasetLoader implements RdbVisitor {
     });
   }
 
-  /** Whether any loaded key already exists in the engine. */
-  get hasKeyConflicts(): boolean {
+  /** Whether any loaded key or function library already exists in the engine. */
+  get hasConflicts(): boolean {
+    const { scripts, compat } = this.#core;
+    const existing = new Set([...(scripts.ifCreated?.functions.libraries() ?? [])].map(({ name }) => name));
+    if (this.#libraries.some((source) => existing.has(parseLibraryShebang(source, compat).name))) return true;
     return this.#databases.some((db) => {
       const there = this.#core.keyspace.databases[db.index]!;
       for (const [key] of db.entries()) if (there.has(key)) return true;

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { startPair } from '../../../support/replication/engines.ts';
 
 describe('a replica', () => {
@@ -16,4 +17,16 @@ describe('a replica', () => {
     expect(master.call('GET', 'k')).toBeNull();
     expect(replica.call('DBSIZE')).toBe(0);
   });
+});
+
+it('DEBUG OBJECT and DEBUG DIGEST-VALUE see an expired key until it is deleted', () => {
+  const engine = new Engine({ clock: 'manual' });
+  engine.call('DEBUG', 'SET-ACTIVE-EXPIRE', 0);
+  engine.call('SET', 'k', 'v', 'PX', 10);
+  const digest = engine.call('DEBUG', 'DIGEST-VALUE', 'k');
+  engine.clock.advance(11);
+  expect(engine.call('DEBUG', 'DIGEST-VALUE', 'k')).toEqual(digest);
+  expect(engine.call('DEBUG', 'OBJECT', 'k')).toContain('encoding:embstr');
+  expect(engine.eval("return redis.call('EXISTS', 'k')")).toBe(0);
+  expect(() => engine.call('DEBUG', 'OBJECT', 'k')).toThrow('ERR no such key');
 });

@@ -37,8 +37,8 @@ interface DigestedKey {
 }
 
 function addKey(digest: Digest, { db, key, compat }: DigestedKey): void {
-  const value = db.peek(key);
-  if (value === undefined) return;
-  digestValue(digest, value, compat);
-  if (db.expiryOf(key) !== undefined) digest.addUnordered('!!expire!!');
+  const found = db.peekIgnoringExpiry(key);
+  if (found === undefined) return;
+  digestValue(digest, found.value, compat);
+  if (found.hasTtl) digest.addUnordered('!!expire!!');
 }
