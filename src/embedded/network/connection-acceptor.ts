@@ -71,15 +71,16 @@ export class ConnectionAcceptor {
   }
 
   /**
-   * Closes the connections, and then their listener. The clients of half-open connections don't notice, so their sockets
+   * Closes the listener and its connections. The clients of half-open connections don't notice, so their sockets
    * stay open. The listener would wait for those, although it has released its address at once.
    */
   async closeAll(closeListener: () => Promise<unknown> | undefined): Promise<void> {
+    // The listener closes first, or a client that reconnects at once could still be accepted.
+    const closed = closeListener();
     for (const socket of this.#backlog) socket.destroy();
     this.#backlog.clear();
     const connections = [...this.#connections];
     for (const connection of connections) connection.close({ flush: false });
-    const closed = closeListener();
     if (!connections.some(({ isSilent }) => isSilent)) await closed;
   }
 

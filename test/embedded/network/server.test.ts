@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import { connect, type Socket } from 'node:net';
+import { connect, Server as NetServer, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { ListenOptions } from '../../../src/embedded/network/server.ts';
 import { CERTIFICATE, PRIVATE_KEY } from '../../support/cli/certificate.ts';
@@ -277,4 +277,15 @@ describe('the server', () => {
     await engine.close();
     expect(await received).toBe('');
   });
+});
+
+it('SHUTDOWN stops listening before it closes a connection, so that a client cannot reconnect', async () => {
+  const { engine, port } = await serve();
+  const client = await dial(port);
+  const [close, destroy] = [vi.spyOn(NetServer.prototype, 'close'), vi.spyOn(Socket.prototype, 'destroy')];
+  onTestFinished(() => void vi.restoreAllMocks());
+  client.send('SHUTDOWN NOSAVE\r\n');
+  await expect(client.read()).rejects.toThrow(/closed/);
+  await engine.close();
+  expect(close.mock.invocationCallOrder[0]).toBeLessThan(destroy.mock.invocationCallOrder[0]!);
 });
