@@ -311,6 +311,11 @@ export const LAZY_PARTS: LazyParts = {
       'embedded/core/run/script-command-runner.ts',
     ],
   },
+  // Only transactions, subscribers, restricted users and servers that may refuse a request need these.
+  'request-checks': {
+    'embedded/core/run/request-check.ts': ['embedded/core/run/executor.ts'],
+    'embedded/core/run/queued-request.ts': ['embedded/core/run/executor.ts'],
+  },
   events: { 'embedded/core/parameter/keyspace-event.ts': ['embedded/core/key/keyspace.ts'] },
   'unknown-commands': { 'embedded/compat/unsupported.ts': ['embedded/core/run/executor.ts'] },
   'internal-errors': {

@@ -10,7 +10,7 @@ import { realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { warn as emitWarning } from '../../base/input/warning.ts';
 import type { ErrorReply } from '../../base/reply.ts';
-import { type Command, FLAGS } from '../core/command/command.ts';
+import { FLAGS } from '../core/command/command.ts';
 import type { Core } from '../core/core.ts';
 import type { LogLevel } from '../core/parameter/log.ts';
 import { nextSaveDueMs, parseSavePoints, type SavePoint } from '../core/parameter/save-point.ts';
@@ -54,6 +54,9 @@ import { Shutdown } from './shutdown.ts';
 import { DatasetWriter, type DatasetWriterOptions } from './snapshot/dataset-writer.ts';
 import { SnapshotFile } from './snapshot/snapshot-file.ts';
 import { dialectForReplica } from './value/rdb-version.ts';
+
+/** A few seconds. */
+const MAX_SCRIPT_SLICES_AT_CLOSE = 1000;
 
 /** The data directory, which is undefined for an in-memory engine, with the disk and the logger to use. */
 export interface PersistenceManagerOptions {
@@ -251,6 +254,7 @@ export class PersistenceManager implements Persistence {
    */
   async close(): Promise<void> {
     const jobs = this.#jobs;
+    if (this.#wouldSaveHalfOfScript) await this.#letScriptFinish();
     jobs.enter('closing');
     if (this.#shutdown !== undefined && jobs.state.phase === 'closing')
       await this.#shutdown.saveInBackground();
@@ -259,6 +263,17 @@ export class PersistenceManager implements Persistence {
     if (this.#core.executor.busyScripts.isActive) jobs.cancel(jobs.state.queue);
     else jobs.dispatch();
     await this.#shutdown?.closeFiles();
+  }
+
+  get #wouldSaveHalfOfScript(): boolean {
+    const hasWritten = this.#core.executor.busyScripts.script?.hasWritten() === true;
+    return hasWritten && this.#shutdown !== undefined && !isStopping(this.#jobs.state);
+  }
+
+  /** The wait is limited in time slices, because a script may never end and a manual clock may never move. */
+  async #letScriptFinish(): Promise<void> {
+    for (let slice = 0; slice < MAX_SCRIPT_SLICES_AT_CLOSE && this.#wouldSaveHalfOfScript; slice++)
+      await new Promise<void>((resolve) => this.#core.world.defer(resolve));
   }
 
   onFlushAll(): void {
@@ -273,9 +288,9 @@ export class PersistenceManager implements Persistence {
     return atMs && atMs - 1;
   }
 
-  checkCommand(command: Command): ErrorReply | undefined {
-    const isWrite = (command.mask & FLAGS.write) !== 0;
-    if ((!isWrite && command.name !== 'ping') || this.#files === undefined) return undefined;
+  checkCommand(name: string, mask: number): ErrorReply | undefined {
+    const isWrite = (mask & FLAGS.write) !== 0;
+    if ((!isWrite && name !== 'ping') || this.#files === undefined) return undefined;
     if (isStopping(this.#jobs.state)) return isWrite ? ENGINE_CLOSED : undefined;
     if (this.#hasLostDirectoryLock) return DIRECTORY_LOCK_LOST;
     const isStopped =

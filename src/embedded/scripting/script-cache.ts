@@ -4,6 +4,7 @@
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { LuaFunction } from '../../vm/index.ts';
+import type { ScriptFlag } from './flag.ts';
 
 /** A compiled script. */
 export interface Script {
@@ -14,6 +15,8 @@ export interface Script {
   readonly sha: () => ByteString;
   readonly source: ByteString;
   readonly body: LuaFunction;
+  /** Undefined if the script has no shebang. */
+  readonly declaredFlags: ReadonlySet<ScriptFlag> | undefined;
   /** Whether the script has the `no-writes` flag. */
   readonly isReadonly: boolean;
   /** Whether the script may use KEYS and ARGV. */

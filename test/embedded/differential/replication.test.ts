@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { differential, sameShape, splitRequests } from '../../support/commands/differential.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 
@@ -73,6 +74,23 @@ differential('replication', [
     { argv: ['EVAL', write, 1, 'k'] },
     { argv: ['EVAL', '#!lua\nreturn 1', 0] },
     'CONFIG SET min-replicas-to-write 0',
+  ],
+  [
+    'a script is refused at queueing time if its flags allow writes, and is not cached',
+    'CONFIG SET min-replicas-to-write 1',
+    ...['#!lua\n', '#!lua flags=no-writes\n', '#!lua flags=nosuch\n', ''].flatMap((head) => [
+      'MULTI',
+      { argv: ['EVAL', `${head}return 'queued'`, 0] },
+      'EXEC',
+      `SCRIPT EXISTS ${createHash('sha1').update(`${head}return 'queued'`).digest('hex')}`,
+    ]),
+    'CONFIG SET min-replicas-to-write 0',
+  ],
+  [
+    'a transaction that changes the state refuses its later script, but not its later commands',
+    ...splitRequests('MULTI | SET k v | CONFIG SET min-replicas-to-write 1 | SET k w'),
+    { argv: ['EVAL', write, 1, 'k'] },
+    ...splitRequests('EXEC | GET k | CONFIG SET min-replicas-to-write 0'),
   ],
   [
     'REPLICAOF validates its arguments',

@@ -2,6 +2,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import { hashSlotOf } from '../../../base/cluster/hash-slot.ts';
 import { ErrorReply } from '../../../base/reply.ts';
+import type { RoutingMode } from '../../core/client/routing-mode.ts';
 import { type Command, FLAGS } from '../../core/command/command.ts';
 import { keyPositions } from '../../core/command/key-spec.ts';
 import type { Database } from '../../keyspace/database.ts';
@@ -53,10 +54,38 @@ export function routeRequests(
 ): Route {
   const found = findKeySlot(state, db, requests);
   if (found === undefined || found instanceof ErrorReply) return found ?? NO_KEYS_ROUTE;
+  const down = state.isOk ? undefined : errorWhenDown(state, requests);
+  return down ?? routeToOwner(state, found, client, requests);
+}
+
+/**
+ * Routes a command of a script that has already written. The script finishes even if the cluster has gone down since it
+ * started, or if another node has taken over `client.slot`, the slot of its keys.
+ */
+export function routeAfterWrite(
+  state: ClusterState,
+  db: Database,
+  client: RoutingMode,
+  request: Request,
+): Route {
+  const found = findKeySlot(state, db, [request]);
+  if (found === undefined || found instanceof ErrorReply) return found ?? NO_KEYS_ROUTE;
+  const { slot } = found;
+  const isLost =
+    slot === client.slot &&
+    state.slotOwners.ownerOf(slot) !== state.myself &&
+    !state.importSourceBySlot.has(slot);
+  return isLost ? { slot } : routeToOwner(state, found, client, [request]);
+}
+
+function routeToOwner(
+  state: ClusterState,
+  found: KeysInSlot,
+  client: ClientRoutingFlags,
+  requests: readonly Request[],
+): Route {
   const { slot } = found;
   const owner = state.slotOwners.ownerOf(slot) as Member;
-  const down = state.isOk ? undefined : errorWhenDown(state, requests);
-  if (down !== undefined) return down;
   const served = { slot };
   const migratingTo = owner === state.myself ? state.migrationTargetBySlot.get(slot) : undefined;
   const isImporting = migratingTo === undefined && state.importSourceBySlot.has(slot);

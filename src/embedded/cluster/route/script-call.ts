@@ -4,7 +4,14 @@ import type { RoutingMode } from '../../core/client/routing-mode.ts';
 import type { ScriptRequest } from '../../core/port/cluster-membership.ts';
 import type { Database } from '../../keyspace/database.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { CLUSTER_DOWN, CROSS_SLOT, DOWN_FOR_WRITES, routeRequests, SLOT_NOT_SERVED } from './redirection.ts';
+import {
+  CLUSTER_DOWN,
+  CROSS_SLOT,
+  DOWN_FOR_WRITES,
+  routeAfterWrite,
+  routeRequests,
+  SLOT_NOT_SERVED,
+} from './redirection.ts';
 import { checkCommandInCluster, type RejectionCompat } from './rejected-command.ts';
 
 const NON_LOCAL_KEY = new ErrorReply('ERR Script attempted to access a non local key in a cluster node');
@@ -44,10 +51,13 @@ export function checkScriptCall(
   state: ClusterState,
   db: Database,
   mode: RoutingMode,
-  { command, argv, staysInSlot }: ScriptRequest,
+  { command, argv, staysInSlot, hasWritten }: ScriptRequest,
   compat: ScriptCallCompat,
 ): ErrorReply | undefined {
-  const route = routeRequests(state, db, mode, [{ command, argv }]);
+  const request = { command, argv };
+  const route = hasWritten
+    ? routeAfterWrite(state, db, mode, request)
+    : routeRequests(state, db, mode, [request]);
   if (route === CLUSTER_DOWN) return COMMAND_WHILE_DOWN;
   if (route === DOWN_FOR_WRITES) return WRITE_WHILE_DOWN;
   if (route instanceof ErrorReply) return nonLocalKeyError(route, command.fullName, compat);

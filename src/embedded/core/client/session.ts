@@ -99,7 +99,8 @@ export interface QueuedCommand {
 }
 
 export interface Transaction {
-  readonly queue: QueuedCommand[];
+  /** Each `mask` holds the request's flags at the time it was queued (see request-flags.ts). */
+  readonly queue: (QueuedCommand & { readonly mask: number })[];
   /** Set if a command was rejected while being queued. EXEC then fails with EXECABORT. */
   hasQueueError: boolean;
   /** Total size of the queued commands. */

@@ -15,6 +15,8 @@ export interface ScriptRequest {
   readonly argv: readonly ByteString[];
   /** Whether all keys that the script accesses must be in the same slot. */
   readonly staysInSlot: boolean;
+  /** Whether the script has already written, so that it must finish even if the cluster's state has changed. */
+  readonly hasWritten: boolean;
 }
 
 /** An index of a node's keys by hash slot. */

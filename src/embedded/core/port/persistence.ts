@@ -1,6 +1,5 @@
 /** Persistence: the interface through which commands use snapshots and the AOF (src/embedded/persistence). */
 import type { ErrorReply } from '../../../base/reply.ts';
-import type { Command } from '../command/command.ts';
 
 /** The fields of INFO persistence, with the same names and order as in Redis. */
 export type PersistenceInfo = Readonly<Record<string, string | number>>;
@@ -56,8 +55,8 @@ export interface Persistence {
    * Starts a snapshot or an AOF rewrite if one is due. Returns the Unix time in ms at which to call this again, or undefined for never.
    */
   tick(): number | undefined;
-  /** Returns an error if the command must be rejected because saving has failed, otherwise undefined. */
-  checkCommand(command: Command): ErrorReply | undefined;
+  /** Returns an error if a command with this FLAGS mask must be rejected because saving has failed, otherwise undefined. */
+  checkCommand(name: string, mask: number): ErrorReply | undefined;
   getInfo(): PersistenceInfo;
 }
 

@@ -17,10 +17,10 @@ export interface ScriptRunner {
   /** Implements EVAL and EVAL_RO for a client that has sent SCRIPT DEBUG. `args` may throw an ErrorReply. */
   debug(argv: Argv, args: () => ScriptArguments, mode: ScriptMode): Outcome;
   /**
-   * Whether the flags of the requested script or function allow writes. Undefined if it declares no flags or doesn't
-   * exist.
+   * Returns the flags that the requested script or function declares, without compiling or caching it. Undefined if it has
+   * no valid `#!lua` line or doesn't exist.
    */
-  declaresWrites(command: Command, argv: readonly ByteString[]): boolean | undefined;
+  findDeclaredFlags(command: Command, argv: readonly ByteString[]): DeclaredFlags | undefined;
   /** Compiles and caches a script, and returns its SHA1 in lowercase hex. @throws ErrorReply if it doesn't compile */
   load(source: ByteString): ByteString;
   exists(sha: ByteString): boolean;
@@ -34,6 +34,11 @@ export interface ScriptRunner {
   sources(): ReadonlyMap<ByteString, ByteString>;
   /** Returns the size of the script cache, for INFO. */
   usage(): ScriptUsage;
+}
+
+/** The flags of a script or function that decide whether the server accepts a call. */
+export interface DeclaredFlags {
+  has(flag: 'no-writes' | 'allow-oom' | 'allow-stale'): boolean;
 }
 
 export interface ScriptUsage {

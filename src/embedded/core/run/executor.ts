@@ -108,9 +108,9 @@ export class Executor implements CommandRunner {
         if (!engine.memory.tryReserveForRequest(argv))
           return this.#reject(session, { command, argv }, OUT_OF_MEMORY);
         this.#recordActivity(session, command);
-        return queueRequest(session, command, argv);
+        return queueRequest(engine, session, command, argv);
       }
-      if (decision === undefined && command.name === 'exec' && !hasMemoryForExec(engine.memory, session))
+      if (decision === undefined && command.name === 'exec' && !hasMemoryForExec(engine, session))
         return this.#reject(session, { command, argv }, OUT_OF_MEMORY);
       if (decision === 'postpone') return this.#postpone(session, command, argv as Argv);
       if (decision !== undefined) return this.#reject(session, { command, argv }, decision);

@@ -1,15 +1,22 @@
 /** Queues the requests sent between MULTI and EXEC. */
 import type { ByteString } from '../../../base/bytes.ts';
 import { QUEUED, type Reply } from '../../../base/reply.ts';
-import type { MemoryGuard } from '../../keyspace/usage/memory-guard.ts';
 import { ARGUMENT_OVERHEAD_BYTES } from '../client/client-size.ts';
 import type { Session } from '../client/session.ts';
 import { type Argv, type Command, FLAGS } from '../command/command.ts';
+import { requestFlagsOf } from './request-flags.ts';
+import type { Server } from './server.ts';
 
-export function queueRequest(session: Session, command: Command, argv: readonly ByteString[]): Reply {
+export function queueRequest(
+  server: Server,
+  session: Session,
+  command: Command,
+  argv: readonly ByteString[],
+): Reply {
   const { transaction } = session;
   if (transaction !== undefined) {
-    transaction.queue.push({ command, argv: argv as Argv });
+    const mask = requestFlagsOf(server, { command, argv: argv as Argv });
+    transaction.queue.push({ command, argv: argv as Argv, mask });
     for (let i = 0; i < argv.length; i++)
       transaction.queuedBytes += argv[i]!.length + ARGUMENT_OVERHEAD_BYTES;
   }
@@ -20,7 +27,7 @@ export function queueRequest(session: Session, command: Command, argv: readonly 
  * Whether EXEC may run, as far as memory is concerned. False only if memory is full and a queued command has the
  * denyoom flag.
  */
-export function hasMemoryForExec(memory: MemoryGuard, { transaction }: Session): boolean {
-  const grows = transaction?.queue.some(({ command }) => (command.mask & FLAGS.denyoom) !== 0);
+export function hasMemoryForExec({ memory }: Server, { transaction }: Session): boolean {
+  const grows = transaction?.queue.some(({ mask }) => (mask & FLAGS.denyoom) !== 0);
   return grows !== true || transaction?.hasQueueError === true || memory.tryReserveForRequest([]);
 }

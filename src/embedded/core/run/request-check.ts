@@ -11,7 +11,7 @@ import type { DeniedAttempt } from '../acl/denial-log.ts';
 import { checkAcl } from '../client/acl-check.ts';
 import { GUARD_FLAGS, type QueuedCommand, type Session } from '../client/session.ts';
 import { type Argv, type Command, FLAGS } from '../command/command.ts';
-import { mayWrite } from '../command/request.ts';
+import { requestFlagsOf } from './request-flags.ts';
 import type { Server } from './server.ts';
 
 /** The result of checking a request: reject it with an error, queue it in MULTI, postpone it, or run it (undefined). */
@@ -43,8 +43,10 @@ const ALLOWED_WHILE_SUBSCRIBED: ReadonlySet<string> = new Set([
   'reset',
 ]);
 
+const WRITE_FLAGS = FLAGS.write | FLAGS.may_replicate;
+
 /** Flags of the commands that a MONITOR client may not send, because Redis treats a monitor as a kind of replica. */
-const KEYSPACE_ACCESS_FLAGS = FLAGS.readonly | FLAGS.write | FLAGS.may_replicate;
+const KEYSPACE_ACCESS_FLAGS = FLAGS.readonly | WRITE_FLAGS;
 
 /**
  * Checks a request, in the same order as Redis. Only needed if `session.guard` isn't 0, the engine is paused or busy,
@@ -77,7 +79,7 @@ export function checkRequest(
   }
   if (server.executor.mayRejectRequests) {
     server.replication.ifCreated?.beforeRequest(command, session);
-    const refusal = checkServerState(server, command, session);
+    const refusal = checkServerState(server, { command, argv: argv as Argv }, session);
     if (refusal !== undefined) return refusal;
   }
   if ((session.guardFlags & GUARD_FLAGS.subscribed) !== 0 && !ALLOWED_WHILE_SUBSCRIBED.has(command.name))
@@ -105,19 +107,24 @@ const STALE_AND_LOADING_FLAGS = FLAGS.stale | FLAGS.loading;
  * Returns an error if the server's state forbids a command: saving has failed, the engine is a replica, or data is
  * loading.
  */
-function checkServerState(server: Server, command: Command, session: Session): ErrorReply | undefined {
-  const queue = command.name === 'exec' ? session.transaction?.queue : undefined;
-  const refusal = server.persistence.ifCreated?.checkCommand(command);
+function checkServerState(server: Server, request: QueuedCommand, session: Session): ErrorReply | undefined {
+  const { name } = request.command;
+  const persistence = server.persistence.ifCreated;
+  let mask = requestFlagsOf(server, request);
+  const refusal = persistence?.checkCommand(name, mask);
   if (refusal !== undefined) return refusal;
-  let { mask } = command;
-  for (const queued of queue ?? []) {
-    const ofQueued = server.persistence.ifCreated?.checkCommand(queued.command);
+  for (const queued of (name === 'exec' ? session.transaction?.queue : undefined) ?? []) {
+    const ofQueued = persistence?.checkCommand(queued.command.name, queued.mask);
     if (ofQueued !== undefined) return ofQueued;
-    mask = (mask | (queued.command.mask & FLAGS.write)) & (queued.command.mask | ~STALE_AND_LOADING_FLAGS);
+    mask = (mask | (queued.mask & FLAGS.write)) & (queued.mask | ~STALE_AND_LOADING_FLAGS);
   }
   const ofRole = server.replication.ifCreated?.checkCommandAllowed(mask, session);
-  if (ofRole !== undefined) return ofRole;
-  return server.keyspace.isLoading && (mask & FLAGS.loading) === 0 ? loadingError(server) : undefined;
+  if (ofRole === undefined)
+    return server.keyspace.isLoading && (mask & FLAGS.loading) === 0 ? loadingError(server) : undefined;
+  // Routing doesn't know a script's flags, so it has let a READONLY client's writing script through to a replica.
+  const isWritingScript = name !== 'exec' && (mask & ~request.command.mask & FLAGS.write) !== 0;
+  const slot = isWritingScript ? session.routing?.slot : undefined;
+  return (slot === undefined ? undefined : server.cluster?.movedErrorFor(slot)) ?? ofRole;
 }
 
 export function loadingError({ compat }: Pick<Server, 'compat'>): ErrorReply {
@@ -153,13 +160,8 @@ function notWhileSubscribedError(fullName: string): ErrorReply {
 
 /** CLIENT PAUSE WRITE only postpones commands that may write, and EXEC if any queued command may write. */
 function isPaused(server: Server, session: Session, request: QueuedCommand): boolean {
-  if (server.clients.pause?.mode === 'all' || mayRequestWrite(server, request)) return true;
+  if (server.clients.pause?.mode === 'all' || (requestFlagsOf(server, request) & WRITE_FLAGS) !== 0)
+    return true;
   if (request.command.name !== 'exec') return false;
-  return session.transaction?.queue.some((queued) => mayRequestWrite(server, queued)) ?? false;
-}
-
-/** Like `mayWrite`, but uses a script's declared flags if it has any. */
-function mayRequestWrite({ scripts }: Server, { command, argv }: QueuedCommand): boolean {
-  const isScript = (command.mask & FLAGS.skip_monitor) !== 0;
-  return (isScript ? scripts.get()?.declaresWrites(command, argv) : undefined) ?? mayWrite(command);
+  return session.transaction?.queue.some(({ mask }) => (mask & WRITE_FLAGS) !== 0) ?? false;
 }

@@ -206,11 +206,20 @@ export class ScriptCommandRunner {
     }
     if (this.#tracksReadKeys && (command.mask & FLAGS.readonly) !== 0)
       server.tracking.recordReadKeys(this.#callerSession as Session, { command, argv });
+    const { hasWritten } = this;
     const refusal =
       (command.mask & SCRIPT_RESTRICTED_FLAGS) === 0 ? undefined : this.#checkCommand(command, argv);
     if (refusal !== undefined || this.#routingMode === undefined) return refusal;
     const staysInSlot = this.#mode.staysInSlot === true;
-    return server.cluster?.checkScriptRequest(this.#routingMode, { command, argv, staysInSlot });
+    const ofCluster = server.cluster?.checkScriptRequest(this.#routingMode, {
+      command,
+      argv,
+      staysInSlot,
+      hasWritten,
+    });
+    // A write that the cluster refuses hasn't happened.
+    if (ofCluster !== undefined) this.hasWritten = hasWritten;
+    return ofCluster;
   }
 
   /**
@@ -225,15 +234,16 @@ export class ScriptCommandRunner {
   }
 
   /**
-   * Returns an error if the script may not call this command now. As in Redis, a script that has already written may
-   * keep writing when memory is full. The script's own memory limit stops it before the JS heap overflows.
+   * Returns an error if the script may not call this command now. Writes can't be rolled back, so once a script has
+   * written, the server's state no longer stops it: memory, disk errors, replicas or its role
+   * (scriptVerifyWriteCommandAllow in Redis). The script's own memory limit stops it before the JS heap overflows.
    */
   #checkCommand(command: Command, argv: readonly ByteString[]): ErrorReply | undefined {
     if (this.#isForbidden(command)) return this.#callErrors.notAllowed;
     if (this.#mode.readonly && mayWrite(command)) return WRITE_IN_READ_ONLY_SCRIPT;
-    if (this.#server.executor.mayRejectRequests) {
+    if (this.#server.executor.mayRejectRequests && !this.hasWritten) {
       const refusal =
-        this.#server.persistence.ifCreated?.checkCommand(command) ??
+        this.#server.persistence.ifCreated?.checkCommand(command.name, command.mask) ??
         this.#server.replication.ifCreated?.checkCommandAllowed(command.mask);
       if (refusal !== undefined) return refusal;
     }

@@ -6,7 +6,6 @@ import { type ByteString, EMPTY } from '../../../base/bytes.ts';
 import { OUT_OF_MEMORY } from '../../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { ScriptArguments } from '../../../base/script-call.ts';
-import type { Session } from '../../core/client/session.ts';
 import { FLAGS } from '../../core/command/command.ts';
 import { type Outcome, type RunningScript, UnfinishedCommand } from '../../core/command/outcome.ts';
 import type { Core } from '../../core/core.ts';
@@ -105,7 +104,11 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
         return { source: script.source, args: called, random: scripts.random.state };
       });
     },
-    declaresWrites: ({ name }, argv) => declaresWrites({ scripts, functions }, name, argv[1]!),
+    findDeclaredFlags({ name }, argv) {
+      const called = argv[1]!;
+      if (name.startsWith('fcall')) return functions.find(called)?.flags;
+      return name.startsWith('evalsha') ? scripts.findFlagsBySha(called) : scripts.findFlagsInSource(called);
+    },
     load: (source) => scripts.load(source).sha(),
     exists: (sha) => scripts.has(sha),
     flush: () => scripts.flush(),
@@ -143,7 +146,7 @@ function enterScript(
   const { server } = ctx;
   if (server.cluster !== undefined && script.clusterPolicy === 'refuse') return NO_CLUSTER_FLAG_ERROR;
   if (script.oomPolicy === 'refuse' && !server.memory.tryReserveForRequest(args.argv)) return OUT_OF_MEMORY;
-  const refusal = checkFlagsForRole(server, ctx.session, script);
+  const refusal = checkFlagsForRole(server, script);
   if (refusal !== undefined) return refusal;
   if (mode.readonly && script.mayWrite) return WRITE_FLAG_IN_READ_ONLY_CALL;
   const own = script.isReadonly ? READ_ONLY_MODE : withOomPolicy(script.oomPolicy, mode);
@@ -154,28 +157,25 @@ function enterScript(
 }
 
 /**
- * Returns the error if the script's flags don't allow it to run on a replica, or on a master with too few replicas. In
- * a cluster, a replica redirects the client to its master.
+ * Returns the error if the script's flags don't allow it to run on a replica, or on a master with too few replicas. The
+ * request check has covered declared flags, unless the script's own transaction has loaded it or changed the server's state.
  */
 function checkFlagsForRole(
-  { cluster, executor: { mayRejectRequests }, replication: { ifCreated: replication } }: Server,
-  { routing }: Session,
+  { executor: { mayRejectRequests }, replication: { ifCreated: replication } }: Server,
   script: Pick<Script, 'mayWrite' | 'allowsStale'>,
 ): ErrorReply | undefined {
   if (!mayRejectRequests || replication === undefined) return undefined;
   const mask = (script.mayWrite ? FLAGS.write : 0) | (script.allowsStale ? FLAGS.stale : 0);
-  const refusal = replication.checkCommandAllowed(mask);
-  const isRouted = refusal !== undefined && script.mayWrite && routing !== undefined;
-  return (isRouted ? cluster?.movedErrorFor(routing.slot) : undefined) ?? refusal;
+  return replication.checkCommandAllowed(mask);
 }
 
 /**
  * Runs the `checkFlagsForRole` check before a debugging session starts. Compile errors are left for the debugger to report.
  */
-function checkBeforeDebugging({ server, session }: Context, find: () => Script): ErrorReply | undefined {
+function checkBeforeDebugging({ server }: Context, find: () => Script): ErrorReply | undefined {
   if (!server.executor.mayRejectRequests) return undefined;
   try {
-    return checkFlagsForRole(server, session, find());
+    return checkFlagsForRole(server, find());
   } catch (thrown) {
     if (thrown instanceof ErrorReply) return undefined;
     throw thrown;
@@ -184,31 +184,6 @@ function checkBeforeDebugging({ server, session }: Context, find: () => Script):
 
 function withOomPolicy(oomPolicyOf: Script['oomPolicy'], mode: ScriptMode): ScriptMode {
   return oomPolicyOf === 'allow' ? { ...mode, allowsOom: true } : mode;
-}
-
-/** Whether the script or function that a command calls has declared that it writes. */
-function declaresWrites(
-  { scripts, functions }: { readonly scripts: ScriptRegistry; readonly functions: FunctionRegistry },
-  command: string,
-  called: ByteString,
-): boolean | undefined {
-  if (!command.startsWith('fcall'))
-    return scriptDeclaresWrites(() =>
-      command.startsWith('evalsha') ? scripts.fromSha(called) : scripts.getOrCompile(called),
-    );
-  const fn = functions.find(called);
-  return fn && !fn.flags.has('no-writes');
-}
-
-/** Whether a script declares that it writes. Undefined if it declares no flags, or can't be loaded. */
-function scriptDeclaresWrites(find: () => Script): boolean | undefined {
-  try {
-    const { isReadonly, mayWrite } = find();
-    return isReadonly ? false : mayWrite || undefined;
-  } catch (thrown) {
-    if (thrown instanceof ErrorReply) return undefined;
-    throw thrown;
-  }
 }
 
 /** Cleans up after a script that finished without being suspended, and reports its duration if it was timed. */
@@ -247,7 +222,7 @@ function createFunctionRunner(
       const slots = clusterPolicyOf(fn.flags);
       if (core.cluster !== undefined && slots === 'refuse') return NO_CLUSTER_FLAG_ERROR;
       if (whenShort === 'refuse' && !core.memory.tryReserveForRequest(scriptArgs.argv)) return OUT_OF_MEMORY;
-      const refusal = checkFlagsForRole(core, ctx.session, {
+      const refusal = checkFlagsForRole(core, {
         mayWrite: !isReadonly,
         allowsStale: fn.flags.has('allow-stale'),
       });

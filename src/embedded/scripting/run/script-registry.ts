@@ -6,12 +6,12 @@ import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { ScriptArguments, ScriptRunOptions } from '../../../base/script-call.ts';
 import { LuaError, type LuaVm, NONE, withValkeyTables } from '../../../vm/index.ts';
 import { Random } from '../../../vm/stdlib/random.ts';
-import { clusterPolicyOf, oomPolicyOf } from '../flag.ts';
+import { clusterPolicyOf, oomPolicyOf, type ScriptFlag } from '../flag.ts';
 import type { ScriptHost } from '../host.ts';
 import { createRedisLibrary, EVAL_ONLY_REDIS_MEMBERS, type RunState, sha1Hex } from '../redis-library.ts';
 import { makeSandbox, type Sandbox, type VmOptions } from '../sandbox.ts';
 import { type Script, ScriptCache, type UsedGlobals } from '../script-cache.ts';
-import { parseShebang } from '../shebang.ts';
+import { hasShebang, type ParsedShebang, parseShebang } from '../shebang.ts';
 import { buildArgvTable, buildKeysTable } from '../to-lua.ts';
 import { type Callee, LuaRunner } from './lua-runner.ts';
 import { ReplyLog } from './reply-log.ts';
@@ -75,6 +75,22 @@ export class ScriptRegistry {
     return this.#cache.has(sha);
   }
 
+  /** Returns the flags of a cached script, or undefined if it has no shebang or isn't cached. */
+  findFlagsBySha(sha: ByteString): ReadonlySet<ScriptFlag> | undefined {
+    return this.#cache.fromSha(sha)?.declaredFlags;
+  }
+
+  /** Returns the flags in a source's shebang, or undefined if it has no valid one. */
+  findFlagsInSource(source: ByteString): ReadonlySet<ScriptFlag> | undefined {
+    if (!hasShebang(source)) return undefined;
+    try {
+      return this.#cache.fromSource(source)?.declaredFlags ?? this.#parseShebang(source).flags;
+    } catch (thrown) {
+      if (thrown instanceof ErrorReply) return undefined;
+      throw thrown;
+    }
+  }
+
   /**
    * Runs a script and returns its reply or error. Returns a `SlicedRun` instead if the script is slow and `options` allow
    * pausing.
@@ -107,10 +123,14 @@ export class ScriptRegistry {
     return this.#cache;
   }
 
-  #compile(source: ByteString): Script {
+  #parseShebang(source: ByteString): ParsedShebang {
     const { product, joinsQuotedWords } = this.#host.compat;
     const acceptsKeyLocking = this.#options.acceptsKeyLocking?.() === true;
-    const head = parseShebang(source, { product, joinsQuotedWords, acceptsKeyLocking });
+    return parseShebang(source, { product, joinsQuotedWords, acceptsKeyLocking });
+  }
+
+  #compile(source: ByteString): Script {
+    const head = this.#parseShebang(source);
     const { body, strings } = this.#compileBody(head.body);
     const isReadonly = head.flags.has('no-writes');
     const mayWrite = !head.lacksShebang && !isReadonly;
@@ -119,6 +139,7 @@ export class ScriptRegistry {
       sha: () => (sha ??= sha1Hex(source)),
       source,
       body,
+      declaredFlags: head.lacksShebang ? undefined : head.flags,
       isReadonly,
       mayWrite,
       oomPolicy: head.lacksShebang ? 'per-command' : oomPolicyOf(head.flags),
