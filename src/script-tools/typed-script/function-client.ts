@@ -24,6 +24,7 @@ import {
   promiseApiOf,
 } from '../../client/node-redis/kind.ts';
 import { isNodeRedis4Multi, queueInNodeRedis4 } from '../../client/node-redis/multi.ts';
+import { maxBytesAheadOfHandshake } from '../../client/node-redis/resubscription.ts';
 import { connectionOfNode } from '../../client/node-redis/transport.ts';
 import type { KeysAndArguments } from '../../client/script/argument.ts';
 import {
@@ -132,10 +133,17 @@ function toReconnectingNodeRedis(view: object | undefined): Reconnecting | undef
   if (view === undefined || !hasMethod(view, 'on')) return undefined;
   const client = unwrapView(view as NodeRedis);
   const event = optionsOf(client)?.disableOfflineQueue ? 'ready' : 'connect';
-  const send: Send = async (args) => promiseApiOf(client).sendCommand([...args], { asap: true });
+  const createSend = (): Send => {
+    let bytesLeft = event === 'connect' ? maxBytesAheadOfHandshake(client) : Number.POSITIVE_INFINITY;
+    return async (args) => {
+      bytesLeft -= Buffer.byteLength(args.join(''));
+      if (bytesLeft < 0) throw new Error('the command would keep this client from subscribing again');
+      return promiseApiOf(client).sendCommand([...args], { asap: true });
+    };
+  };
   return {
     identity: client,
-    onReconnect: (listener) => addSharedListener(client, event, () => listener(send)),
+    onReconnect: (listener) => addSharedListener(client, event, () => listener(createSend())),
   };
 }
 

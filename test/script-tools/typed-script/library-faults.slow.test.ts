@@ -3,7 +3,9 @@ import { Cluster, Redis } from 'ioredis';
 import Redis50 from 'ioredis-5.0';
 import { Redis as Valkey } from 'iovalkey';
 import { createClient, createCluster } from 'redis';
+import { createClient as createClient40 } from 'redis-4.0';
 import { createClient as createClient4 } from 'redis-4.7';
+import { createClient as createClient50 } from 'redis-5.0';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { defineLibrary, defineScript, type ScriptClient, type ScriptPipeline } from '../../../src/scripts.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
@@ -124,6 +126,45 @@ describe.skipIf(!oracleAvailable).each<[string, (port: number) => Promise<Client
     await expect(next.library.load(client)).rejects.toThrow(code);
     await server.call(...repair.split(' '));
     expect(await next.call(client)).toEqual([0, 0]);
+  });
+});
+
+describe.skipIf(!oracleAvailable).each([
+  ['node-redis', createClient],
+  ['node-redis 5.0', createClient50 as unknown as typeof createClient],
+  ['node-redis 4.7', createClient4 as unknown as typeof createClient],
+  ['node-redis 4.0', createClient40 as unknown as typeof createClient],
+])('after a client of %s has loaded large libraries', (_, create) => {
+  async function start(libraryCount: number, bytes: number) {
+    const server = await RedisProcess.start();
+    onTestFinished(() => server.stop());
+    const client = create(socketOf(server.port));
+    await open(client);
+    for (let i = 0; i < libraryCount; i++) {
+      const source = `#!lua name=l${i}\n--${'é'.repeat(bytes / 2)}\nredis.register_function('f${i}', function() return 1 end)`;
+      await defineLibrary({ name: `l${i}`, source }).load(client);
+    }
+    return { server, client };
+  }
+
+  it.each([
+    ['subscribe', 1, 70_000],
+    ['pSubscribe', 20, 4000],
+  ] as const)('%s receives messages after a reconnect (%i of %i bytes)', async (subscribe, count, bytes) => {
+    const { server, client } = await start(count, bytes);
+    let hasHeard = false;
+    await client[subscribe]('news', () => (hasHeard = true));
+    await server.call('CLIENT', 'KILL', 'TYPE', 'pubsub');
+    await expect
+      .poll(() => server.call('PUBLISH', 'news', 'hello').then(() => hasHeard), { timeout: 15_000 })
+      .toBe(true);
+  });
+
+  it("one that isn't subscribed sends them ahead of its offline queue", async () => {
+    const { server, client } = await start(1, 70_000);
+    await Promise.all([new Promise((resolve) => client.once('reconnecting', resolve)), server.kill()]);
+    const [reply] = await Promise.all([client.sendCommand(['FCALL', 'f0', '0']), server.restartEmpty()]);
+    expect(reply).toBe(1);
   });
 });
 
