@@ -32,7 +32,7 @@ for _, id in ipairs(redis.call('SMEMBERS', KEYS[1])) do list[#list + 1] = id end
 
 export const SAMPLES: Readonly<Record<RuleName, RuleSample>> = {
   syntax: {
-    why: 'Redis runs Lua 5.1, which has no `!=`, `&&`, `goto` or `//`. The message is the one that Redis would send. No other rule runs until the script compiles. This rule also reports a misspelt rule name in a `tidelock: ignore` comment.',
+    why: 'Redis runs Lua 5.1, which has no `!=`, `&&`, `goto` or `//`. The message is the one that Redis would send, followed by what to write instead. No other rule runs until the script compiles. This rule also reports a misspelt rule name in a `tidelock: ignore` comment.',
     bad: "if ARGV[1] != 'x' then return 1 end",
     good: "if ARGV[1] ~= 'x' then return 1 end",
   },
@@ -57,7 +57,7 @@ export const SAMPLES: Readonly<Record<RuleName, RuleSample>> = {
     good: "local count = redis.call('INCR', KEYS[1])\nreturn count",
   },
   'unknown-function': {
-    why: "Functions that were added after Lua 5.1 don't exist in Redis, and neither do misspelt ones.",
+    why: "Functions that were added after Lua 5.1 don't exist in Redis, and neither do misspelt ones. A missing constant, such as `cjson.empty_array`, raises no error but reads as `nil`, which drops the field that you store it in. It isn't reported if the script tests for it.",
     bad: "return redis.call('MGET', table.unpack(KEYS))",
     good: "return redis.call('MGET', unpack(KEYS))",
   },
@@ -162,7 +162,7 @@ await redis.eval(script, 1, key, value, 60);`,
     good: "local count = redis.call('GET', KEYS[1]) or '0'\nreturn tonumber(count) >= tonumber(ARGV[1])",
   },
   'always-true': {
-    why: 'Only `nil` and `false` are falsy in Lua. The number 0 and an empty table are truthy.',
+    why: 'Only `nil` and `false` are falsy in Lua. The number 0 and an empty table are truthy, so `if #list then` and `if n % 2 then` always take their branch.',
     bad: "if redis.call('EXISTS', KEYS[1]) then return 'found' end",
     good: "if redis.call('EXISTS', KEYS[1]) == 1 then return 'found' end",
   },

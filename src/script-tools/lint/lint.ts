@@ -19,6 +19,7 @@ import { checkLibrary } from './rule/library.ts';
 import type { CallSite } from './rule/missing-argument.ts';
 import { NOT_CHECKED_MESSAGES } from './rule/not-checked.ts';
 import { checkSyntax, describeUnknownRule } from './rule/syntax.ts';
+import { checkMissingMemberReads } from './rule/unknown-function.ts';
 import { checkUnusedLocal } from './rule/unused-local.ts';
 import { checkUnusedPosition } from './rule/unused-position.ts';
 import { RULES } from './rule-table.ts';
@@ -261,6 +262,7 @@ class Linter {
         vm,
         lineIndex,
         offset,
+        tokens,
         parseErrorAt: parseErrorAt === undefined ? undefined : parseErrorAt + offset,
       },
       report,
@@ -354,7 +356,12 @@ class Linter {
     });
     checkUnusedLocal(chunk, report);
     const isRuleEnabled = (rule: RuleName): boolean => this.#setup.severities.get(rule) !== 'off';
-    checkTree(new TreeIndex(chunk.block, budget), report, {
+    const tree = new TreeIndex(chunk.block, budget);
+    if (analyzer.missingMemberReads.size > 0)
+      budget.run('unknown-function', () =>
+        checkMissingMemberReads(analyzer.missingMemberReads, tree, settings),
+      );
+    checkTree(tree, report, {
       isRuleEnabled,
       callSites: this.#context.calls ?? [],
     });

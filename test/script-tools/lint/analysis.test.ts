@@ -318,7 +318,10 @@ const SYNTAX: readonly Row[] = [
   ],
   ['return "é" .. <%= name %>', "1:15 error unexpected symbol near '<' (syntax)"],
   ["return 'a", "1:8 error unfinished string near '<eof>' (syntax)"],
-  ['goto done', "1:6 error '=' expected near 'done' (syntax)"],
+  [
+    'goto done',
+    "1:6 error '=' expected near 'done'; Lua 5.1 has no continue or goto: put the rest of the loop's body in an if (syntax)",
+  ],
 ];
 
 /** These scripts would block redis-server forever. */

@@ -4,10 +4,11 @@
  * reply `list` is always truthy, but `list and #list > 0` is correct.
  */
 
+import { numberKindOf } from '../syntax/computed-number.ts';
 import { isSameExpression, textOf } from '../syntax/request.ts';
-import type { BinaryOperation, Call, Expression } from '../syntax/tree.ts';
+import type { BinaryOperation, Call, Expression, If, Name, Statement, Variable } from '../syntax/tree.ts';
 import { calledName } from '../syntax/tree-index.ts';
-import { walk } from '../syntax/walk.ts';
+import { type Node, walk } from '../syntax/walk.ts';
 
 interface ClassifiedTests {
   /** Tests that would be a mistake on their own, but are correct in combination with the rest of the condition. */
@@ -39,7 +40,9 @@ export function classifyTests(e: BinaryOperation): ClassifiedTests {
     if (compared !== undefined)
       return falsy.has(compared) || (e.operator === 'and' && parts.some(isOnlyEqual)) ? [part] : [];
     if (parts.some((other) => comparesNumberAndString(part, other))) return [part];
-    const tested = part.kind === 'unary' && part.operator === 'not' ? part.operand : part;
+    const tested = part.kind === 'unary' && part.operator === 'not' ? withoutParentheses(part.operand) : part;
+    if (numberKindOf(tested) !== undefined)
+      return parts.some((other) => other !== part && examinesNumber(other, tested)) ? [tested] : [];
     const key = expressionKeyOf(tested);
     return key !== undefined && measured.has(key) ? [tested] : [];
   });
@@ -48,6 +51,18 @@ export function classifyTests(e: BinaryOperation): ClassifiedTests {
     return subject !== undefined && mentions.indexOf(subject) !== mentions.lastIndexOf(subject);
   });
   return { defensiveTests, guards };
+}
+
+const withoutParentheses = (e: Expression): Expression =>
+  e.kind === 'group' ? withoutParentheses(e.inner) : e;
+
+/** Whether a test uses the same number again, as in `#list and #list > 0`, or an element, as in `#list and list[1]`. */
+function examinesNumber(test: Expression, number: Expression): boolean {
+  return contains(test, (node) =>
+    node.kind === 'index' && number.kind === 'unary'
+      ? isSameExpression(node.object, number.operand)
+      : node.kind === number.kind && isSameExpression(node as Expression, number),
+  );
 }
 
 /** Whether two tests compare one value with a number and with its string form, as `v == 0` and `v == '0'` do. */
@@ -90,4 +105,43 @@ function expressionKeyOf(e: Expression | undefined): string | undefined {
   const field =
     key.kind === 'string' || key.kind === 'number' ? `${key.kind} ${key.value}` : expressionKeyOf(key);
   return object === undefined || field === undefined ? undefined : `${object}[${field}]`;
+}
+
+/** Returns the `list` in `#list` or `#(list)`. */
+export function measuredListOf(e: Expression): Name | undefined {
+  const operand = e.kind === 'unary' && e.operator === '#' ? withoutParentheses(e.operand) : undefined;
+  return operand?.kind === 'name' ? operand : undefined;
+}
+
+/**
+ * Whether the statement is `if #list then … end`, and its block does nothing for an empty list anyway: it only loops over
+ * the list, or tests an element again.
+ */
+export function isRedundantLengthTest({ clauses, elseBlock }: If): boolean {
+  const { condition, block } = clauses[0]!;
+  const list = measuredListOf(withoutParentheses(condition))?.variable;
+  if (list === undefined || clauses.length > 1 || elseBlock !== undefined) return false;
+  const derived = new Set([list]);
+  const usesList = (part: unknown): boolean =>
+    contains(part, (node) => node.kind === 'name' && derived.has(node.variable as Variable));
+  const isHarmless = (statement: Statement): boolean => {
+    if (statement.kind === 'numbers' || statement.kind === 'each') return usesList(statement.values);
+    if (statement.kind === 'if')
+      return statement.elseBlock === undefined && statement.clauses.every((each) => usesList(each.condition));
+    if (statement.kind !== 'local') return false;
+    if (usesList(statement.values)) for (const variable of statement.variables) derived.add(variable);
+    return !contains(
+      statement.values,
+      (node) => node.kind === 'method' || (node.kind === 'call' && calledName(node) !== 'tonumber'),
+    );
+  };
+  return block.statements.some(({ kind }) => kind !== 'local') && block.statements.every(isHarmless);
+}
+
+function contains(part: unknown, matches: (node: Node) => boolean): boolean {
+  let isFound = false;
+  walk(part, (node) => {
+    isFound ||= matches(node);
+  });
+  return isFound;
 }

@@ -66,7 +66,7 @@ import {
   narrowAfterOperation,
   narrowByCondition,
 } from './condition.ts';
-import { classifyTests } from './defensive-test.ts';
+import { classifyTests, measuredListOf } from './defensive-test.ts';
 import { GlobalNames } from './global-name.ts';
 import { checkOperation } from './operation.ts';
 
@@ -440,9 +440,20 @@ export class ExpressionAnalyzer {
       return this.#evaluateLogicalCondition(e, isTest);
     const value = firstValue(this.evaluate(e));
     if (isTest) this.missingKeys.recordExistenceTest(value);
-    if (isTest && !this.#defensiveTests.has(e))
+    if (isTest && !this.#defensiveTests.has(e) && !this.#measuresCheckedReply(e))
       checkAlwaysTrue(value, { condition: e, isNegated }, this.#settings.report);
     return narrowByCondition(e, value, this.environment, (each) => this.#evaluateSilently(each));
+  }
+
+  /** Keeps a condition from being reported as always true. */
+  markDefensive(e: Expression): void {
+    this.#defensiveTests.add(e.kind === 'group' ? e.inner : e);
+  }
+
+  /** Whether the condition is `#reply`, for a key whose size or existence the script has already checked. */
+  #measuresCheckedReply(e: Expression): boolean {
+    const list = measuredListOf(e);
+    return list !== undefined && this.missingKeys.isSizeChecked(this.#evaluateSilently(list));
   }
 
   #evaluateLogicalCondition(e: BinaryOperation, isTest: boolean): ConditionResult {

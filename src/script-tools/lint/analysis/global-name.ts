@@ -23,6 +23,8 @@ export class GlobalNames {
   readonly #settings: AnalysisSettings;
   readonly keysUsage = createUsage('keys', 'KEYS');
   readonly argvUsage = createUsage('args', 'ARGV');
+  /** The expressions that read a library member that doesn't exist, with the member's name. */
+  readonly missingMemberReads = new Map<Expression, string>();
 
   constructor(settings: AnalysisSettings) {
     this.#settings = settings;
@@ -55,6 +57,8 @@ export class GlobalNames {
   findMember({ name: owner, members }: LibraryFacts, name: string, written: Expression): Value {
     if (owner === '_G') return this.resolve(name, written, members);
     const known = memberOf(members, name, owner);
+    if (known?.types === TYPE.nil && written.kind === 'index')
+      this.missingMemberReads.set(written, `${owner}.${name}`);
     if (known !== undefined) return known;
     reportUnknownFunction(`${owner}.${name}`, written, this.#settings);
     return UNKNOWN;

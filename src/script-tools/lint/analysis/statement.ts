@@ -42,6 +42,7 @@ import {
   withFacts,
 } from '../value/value.ts';
 import { joinEnvironments } from './condition.ts';
+import { isRedundantLengthTest } from './defensive-test.ts';
 import { ExpressionAnalyzer } from './expression.ts';
 import { argumentTableValue, createUsage } from './global-name.ts';
 
@@ -80,6 +81,10 @@ export class StatementAnalyzer {
       this.#analyzeFunction(body, undefined),
     );
     this.argumentUsages = [this.#expressions.globalNames.keysUsage, this.#expressions.globalNames.argvUsage];
+  }
+
+  get missingMemberReads(): ReadonlyMap<Expression, string> {
+    return this.#expressions.globalNames.missingMemberReads;
   }
 
   /** Analyses a function of this script again, with known parameters. */
@@ -235,7 +240,9 @@ export class StatementAnalyzer {
     for (const loop of this.#loops) loop.hasExit = true;
   }
 
-  #analyzeIf({ clauses, elseBlock }: If): boolean {
+  #analyzeIf(statement: If): boolean {
+    const { clauses, elseBlock } = statement;
+    if (isRedundantLengthTest(statement)) this.#expressions.markDefensive(clauses[0]!.condition);
     const ends: Environment[] = [];
     const through = (block: Block, environment: Environment): void => {
       this.#expressions.environment = environment;

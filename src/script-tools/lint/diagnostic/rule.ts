@@ -6,8 +6,8 @@ import type { AddedFeature, TargetBehaviour } from '../../../embedded/portable/t
 import type { Fix } from './fix.ts';
 
 /**
- * How serious a diagnostic is. An `error` marks code that fails when it runs. A `warning` marks code that runs, but
- * probably not as you intended.
+ * How serious a diagnostic is. An `error` marks code that fails when it runs, or uses something that Redis lacks.
+ * A `warning` marks code that runs, but probably not as you intended.
  */
 export type Severity = 'error' | 'warning';
 

@@ -1,9 +1,11 @@
-/** Compiles the script with the VM, so that syntax errors read exactly as they do on the server. */
+/** Compiles the script with the VM, so that syntax errors begin with the server's own message. */
 import { type ByteString, bytes, fromText, toText } from '../../../base/bytes.ts';
 import { LuaError } from '../../../vm/index.ts';
 import type { LineIndex } from '../diagnostic/position.ts';
 import { errorRule, type Report } from '../diagnostic/rule.ts';
 import type { Sandboxes } from '../sandbox/globals.ts';
+import { findSyntaxHint } from '../syntax/hint.ts';
+import type { Token } from '../syntax/token-list.ts';
 
 export const SYNTAX = errorRule('a script that does not compile');
 
@@ -14,12 +16,13 @@ interface CompileContext {
   readonly parseErrorAt: number | undefined;
   /** The offset of `body` in the source, which may start with a `#!lua` line. */
   readonly offset: number;
+  readonly tokens: readonly Token[];
 }
 
 /** Returns whether the script compiles. */
 export function checkSyntax(
   body: ByteString,
-  { vm, lineIndex, parseErrorAt, offset }: CompileContext,
+  { vm, lineIndex, parseErrorAt, offset, tokens }: CompileContext,
   report: Report,
 ): boolean {
   try {
@@ -33,12 +36,9 @@ export function checkSyntax(
     const name = / near '(.*)'$/s.exec(message)?.[1];
     const at = isSame ? parseErrorAt : lineIndex.firstNonBlankOffset(Number(line));
     const odd = isSame ? describeUnprintableCharacter(body.slice(parseErrorAt - offset)) : undefined;
-    report(
-      'syntax',
-      at,
-      odd === undefined ? message : message.replace(/ near '.*'$/s, () => ` near ${odd}`),
-      { name, isFatal: true },
-    );
+    const text = odd === undefined ? message : message.replace(/ near '.*'$/s, () => ` near ${odd}`);
+    const hint = isSame ? findSyntaxHint(body, tokens, parseErrorAt - offset) : undefined;
+    report('syntax', at, hint === undefined ? text : `${text}; ${hint}`, { name, isFatal: true });
     return false;
   }
 }

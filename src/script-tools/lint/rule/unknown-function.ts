@@ -1,12 +1,16 @@
-/** Reports library functions that don't exist in Redis, such as `table.unpack`. */
+/** Reports library members that don't exist in Redis, such as `table.unpack` and `cjson.empty_array`. */
 import { errorRule } from '../diagnostic/rule.ts';
 import { reportUnverified } from '../diagnostic/unverified.ts';
 import { memberOf, namesIn } from '../sandbox/globals.ts';
 import { adviceForUnknownName } from '../sandbox/replacement.ts';
+import { isRequest } from '../syntax/request.ts';
 import { type Expression, spanOf } from '../syntax/tree.ts';
+import { calledName, memberName, type TreeIndex } from '../syntax/tree-index.ts';
 import type { AnalysisSettings } from '../value/frame.ts';
 
-export const UNKNOWN_FUNCTION = errorRule('a library function that does not exist, such as `table.unpack`');
+export const UNKNOWN_FUNCTION = errorRule(
+  'a library function or constant that does not exist, such as `table.unpack`',
+);
 
 export function reportUnknownFunction(
   path: string,
@@ -33,4 +37,73 @@ export function reportUnknownFunction(
   else if (owner === 'redis' && target?.knowledge === 'none')
     reportUnverified(path, { at: e.at, target }, report);
   else report('unknown-function', e.at, text + messageSuffix, details);
+}
+
+/** Members that only exist on Valkey, or only while a library loads. */
+const SOMETIMES_PRESENT_MEMBERS: ReadonlySet<string> = new Set(
+  ['SERVER_NAME', 'VALKEY_VERSION', 'VALKEY_VERSION_NUM', 'register_function'].map((name) => `redis.${name}`),
+);
+/** Functions through which a script finds out whether a member exists. */
+const PROBING_FUNCTIONS: ReadonlySet<string> = new Set([
+  'type',
+  'tostring',
+  'pcall',
+  'xpcall',
+  'assert',
+  'rawequal',
+]);
+
+/**
+ * Reports a missing member that the script stores, returns or passes on. Reading it raises no error, so a field silently
+ * becomes nil. If the script tests for the member anywhere, as in `table.unpack or unpack`, none of its reads is reported.
+ */
+export function checkMissingMemberReads(
+  reads: ReadonlyMap<Expression, string>,
+  tree: TreeIndex,
+  settings: AnalysisSettings,
+): void {
+  const uses = [...reads].flatMap(([read, path]) => {
+    const alias = tree.variableInitializedBy(read);
+    const places = alias === undefined ? [read] : tree.usesOf(alias);
+    return places.map((place) => ({ read, path, use: classifyUse(place, tree) }));
+  });
+  const guarded = new Set(uses.filter(({ use }) => use === 'tested').map(({ path }) => path));
+  for (const { read, path, use } of uses)
+    if (use === 'passed on' && !guarded.has(path) && !SOMETIMES_PRESENT_MEMBERS.has(path))
+      reportUnknownFunction(path, read, settings);
+}
+
+const isBuiltinName = (e: Expression): boolean =>
+  e.kind === 'name' ? e.variable === undefined : memberName(e) !== undefined;
+
+/** `other` is a use that is harmless, or that fails and is reported where it does, such as a call or arithmetic. */
+function classifyUse(e: Expression, tree: TreeIndex): 'tested' | 'passed on' | 'other' {
+  const parent = tree.parentOf(e);
+  if (parent === undefined) return 'other';
+  if ('condition' in parent) return 'tested';
+  switch (parent.kind) {
+    case 'unary':
+      return parent.operator === 'not' ? 'tested' : 'other';
+    case 'binary': {
+      const comparesWithNil = parent.left.kind === 'nil' || parent.right.kind === 'nil';
+      if (parent.operator !== 'and' && parent.operator !== 'or') return comparesWithNil ? 'tested' : 'other';
+      if (spanOf(e).start < parent.at) return 'tested';
+      // `unpack or table.unpack` picks the one that exists, but `#list > 0 and list or cjson.empty_array` needs the member.
+      const isFallback = parent.operator === 'or' && isBuiltinName(parent.left);
+      return isFallback ? 'tested' : classifyUse(parent, tree);
+    }
+    case 'call':
+      if (!('callee' in parent) || spanOf(e).start < spanOf(parent.callee).end || isRequest(parent))
+        return 'other';
+      // The script's own function may test its parameter.
+      if (calledName(parent) === undefined) return 'other';
+      return PROBING_FUNCTIONS.has(calledName(parent) ?? '') ? 'tested' : 'passed on';
+    case 'assignment':
+      if (parent.targets.includes(e)) return 'tested';
+      return parent.targets[parent.values.indexOf(e)]?.kind === 'index' ? 'passed on' : 'other';
+    case 'return':
+      return tree.enclosingFunction(e) === undefined ? 'passed on' : 'other';
+    default:
+      return parent.kind === undefined && 'value' in parent ? 'passed on' : 'other';
+  }
 }

@@ -16,9 +16,16 @@ const REPLACEMENT_BY_NAME: Readonly<Record<string, string>> = {
   undefined: 'nil',
 };
 
+const EMPTY_ARRAY_ADVICE = "it reads as nil, so write '[]' into the JSON yourself";
+
 /** Advice for names without a direct equivalent. */
 const ADVICE_BY_NAME: Readonly<Record<string, string>> = {
   'table.pack': 'use { ... } instead',
+  'cjson.empty_array': EMPTY_ARRAY_ADVICE,
+  'cjson.empty_array_mt': EMPTY_ARRAY_ADVICE,
+  'cjson.array_mt': EMPTY_ARRAY_ADVICE,
+  'math.maxinteger': 'use 2^53, or math.huge',
+  'math.mininteger': 'use -2^53, or -math.huge',
   'math.pow': 'use the ^ operator',
   'math.mod': 'use the % operator',
   os: "use redis.call('TIME') to get the time",
