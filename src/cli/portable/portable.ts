@@ -16,6 +16,11 @@ import { isSourceFile } from '../../script-tools/project/embedded/source/script-
 import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
 import type { MatchedFile } from '../../script-tools/project/file/match-files.ts';
 import {
+  findBestMatches,
+  firstLineNumberOf,
+  formatScriptName,
+} from '../../script-tools/project/origin/embedded-name.ts';
+import {
   findScriptPackages,
   readPackageNameAndVersion,
 } from '../../script-tools/project/origin/installed-package.ts';
@@ -181,29 +186,6 @@ function previewScript(source: string): string {
   const code = source.split('\n').find((line) => /^\s*[a-z_]/i.test(line)) ?? '';
   return `'${code.trim().slice(0, MAX_SCRIPT_PREVIEW_LENGTH)}…'`;
 }
-
-/**
- * Finds the project's embedded scripts that match a script that ran. A script with interpolated values can match
- * several different ones, so exact matches take priority.
- */
-function findBestMatches(source: string, project: Project): readonly EmbeddedScript[] {
-  const matches = project.findMatchingScripts(source);
-  const exact = matches.filter(({ dynamicFragments }) => dynamicFragments.length === 0);
-  return exact.length > 0 ? exact : matches;
-}
-
-/** Returns the file's path, plus the script's name or line if the file contains several scripts. */
-function formatScriptName(script: EmbeddedScript, { scripts }: Project): string {
-  const { file, name } = script;
-  const others = scripts.filter((other) => other !== script && other.file === file);
-  if (others.length === 0) return file;
-  return name === '' || others.some((other) => other.name === name)
-    ? `${file}:${firstLineNumberOf(script)}`
-    : `${file}:${name}`;
-}
-
-const firstLineNumberOf = ({ file, origins }: EmbeddedScript): number =>
-  origins.find((origin) => origin.file === file)?.line ?? 1;
 
 /** Finds the project's scripts and functions that never ran. */
 export function findUnrunScripts(project: Project, ran: readonly RanSource[]): readonly UnrunScript[] {

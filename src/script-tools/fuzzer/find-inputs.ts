@@ -47,6 +47,8 @@ const ARGUMENT_GROUPS = [
   [0, 2],
   [0, 3],
   [0, 4],
+  [0, 5],
+  [0, 6],
   [1, 0],
   [1, 1],
   [1, 2],
@@ -246,8 +248,13 @@ export class InputFinder {
     const groups = ARGUMENT_GROUPS.filter(
       ([keyCount, argCount]) => keyCount <= keys.length && argCount <= args.length,
     );
-    const inputs = groups.map(([keyCount, argCount]) => inputOf(keyCount, argCount));
-    return [inputs.find((input) => tryRepeating(input) === 'grows') ?? both];
+    // Two single arguments also pass for one pair. Only the right size still works with one more group.
+    const found = groups.find(
+      ([keyCount, argCount]) =>
+        tryRepeating(inputOf(keyCount, argCount)) === 'grows' &&
+        this.#endsAlike(this.#probe(inputOf(keyCount, argCount), PROBE_ITEMS + (keyCount || argCount))),
+    );
+    return [found === undefined ? both : inputOf(found[0], found[1])];
   }
 
   #endsAlike({ outcome }: Run): boolean {

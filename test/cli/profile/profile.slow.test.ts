@@ -88,3 +88,28 @@ it("exits with code 1 and an explanation for a script that it can't profile", as
       stderr: expect.stringContaining(reason),
     });
 });
+
+it('names scripts in strings as portable does', async () => {
+  const cwd = createTemporaryDirectory();
+  const script = (command: string) => `"return redis.call('${command}', KEYS[1])"`;
+  writeFileSync(join(cwd, 'one.cjs'), `exports.sent = [${script('TTL')}];`);
+  writeFileSync(
+    join(cwd, 'two.cjs'),
+    `const READ = ${script('GET')};\nconst COUNT = ${script('INCR')};\nexports.sent = [READ, COUNT];`,
+  );
+  const client = `const { port, hostname } = new URL(process.env.REDIS_URL);
+    const sent = [...require('./one.cjs').sent, ...require('./two.cjs').sent].map((text) => 'EVAL "' + text + '" 1 k\\r\\n');
+    require('node:net').connect(port, hostname).resume().write(sent.join('') + 'QUIT\\r\\n');`;
+  writeFileSync(join(cwd, 'client.cjs'), client);
+  const command = ['--', process.execPath, 'client.cjs'];
+  const portable = await tidelock.run(
+    ['portable', '--format', 'json', ...command],
+    undefined,
+    undefined,
+    cwd,
+  );
+  const names = JSON.parse(portable.stdout).scripts.map(({ name }: { name: string }) => name);
+  expect(names.sort()).toEqual(['one.cjs', 'two.cjs:COUNT', 'two.cjs:READ']);
+  const { stdout } = await tidelock.run(['profile', ...command], undefined, undefined, cwd);
+  for (const name of names) expect(stdout).toMatch(new RegExp(`^${name}  `, 'm'));
+});

@@ -394,3 +394,13 @@ describe('a search in a loop, tested with one job', () => {
     expect(profile(sweep(isFailed, 'return id'), ['RPUSH k job1']).verdicts).toEqual(['linear in "k"']);
   });
 });
+
+it.each([0, 1, 2].flatMap((fixed) => [2, 3, 4, 6].map((step) => [fixed, step] as const)))(
+  '%i arguments followed by groups of %i are linear, and never fail',
+  (fixed, step) => {
+    const source = `for i = ${fixed + 1}, #ARGV, ${step} do redis.call('HSET', KEYS[1], ARGV[i], ARGV[i + ${step - 1}]) end`;
+    const { verdicts, text } = profile(source, [], Array(fixed + 2 * step).fill('1'));
+    expect(verdicts).toEqual(['linear in the length of ARGV']);
+    expect(text).not.toMatch(/fails|unknown/);
+  },
+);

@@ -6,6 +6,7 @@ import { coversAllCode, indexLines } from '../../../embedded/scripting/include/l
 import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES } from '../file/find-files.ts';
 import { fillLineOrigins, type MatchedFile } from '../file/match-files.ts';
 import { type Project, readProject } from '../project.ts';
+import { findBestMatches, formatScriptName } from './embedded-name.ts';
 import { findRedisPackages, findScriptPackages, PACKAGE_FILES } from './installed-package.ts';
 import { savedScriptPath } from './saved-scripts.ts';
 
@@ -15,7 +16,7 @@ const PROJECT_FILES = ['**/*.lua', JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES];
 export class LocatedScript {
   readonly source: ByteString;
   readonly files: readonly MatchedFile[];
-  /** The `FILE:NAME` of a script that is assembled from several strings, whose lines other scripts may share. */
+  /** The `FILE`, `FILE:NAME` or `FILE:LINE` that selects a script in a string on the command line. */
   readonly selector: string | undefined;
 
   constructor(source: ByteString, files: readonly MatchedFile[], selector?: string) {
@@ -132,9 +133,13 @@ export class ScriptLocator {
   }
 }
 
+/** Names a script that is a string in source code. The constant of an assembled script is named even if it is alone. */
 function findSelector(project: Project, text: string): string | undefined {
-  const [best] = project
-    .findMatchingScripts(text)
-    .toSorted((a, b) => a.dynamicFragments.length - b.dynamicFragments.length);
-  return best?.name && best.fragments.length > 1 ? `${best.file}:${best.name}` : undefined;
+  const [best] = findBestMatches(text, project).toSorted(
+    (a, b) => a.dynamicFragments.length - b.dynamicFragments.length,
+  );
+  if (best === undefined) return undefined;
+  if (best.name !== '' && best.fragments.length > 1) return `${best.file}:${best.name}`;
+  const isInOwnFile = project.findSourceFiles(text).some(({ path }) => path === best.file);
+  return isInOwnFile ? formatScriptName(best, project) : undefined;
 }
