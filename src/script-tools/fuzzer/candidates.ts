@@ -2,9 +2,10 @@
 import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
 import { elementsIn } from '../../embedded/engine/script/command-work.ts';
+import { type JsonValue, listJsonValues, replaceJsonValue } from './json-value.ts';
 import { stringsIn } from './oracle.ts';
 import { appearsInSource, type Baseline, fieldsOf, keyRoleOf } from './replay/baseline.ts';
-import { type Change, DAY_MS, timestampUnitMsOf } from './replay/change.ts';
+import { type Change, DAY_MS, type JsonEdit, timestampUnitMsOf } from './replay/change.ts';
 import { COMMANDS_BY_COLLECTION_TYPE } from './replay/enlarge.ts';
 import type { ExecutedCommand, Run, ScratchEngine } from './replay/scratch-engine.ts';
 
@@ -27,8 +28,8 @@ const EDGE_CASE_STRINGS = ['', fromText('é😀')];
 /** For `null` and `undefined`, ioredis sends an empty string. `String()` and template literals produce the others. */
 const NULL_ARGUMENTS = ['', 'null', 'undefined'];
 
-/** Matches the tokens of JSON that matter here: a string, and the integer that is its value if it names a property. */
-const JSON_PROPERTY_PATTERN = /"((?:[^"\\]|\\.)*)"(?:(\s*:\s*)\d+(?![\d.eE]))?/g;
+/** JSON.stringify writes this for the half of an emoji that `slice()` leaves. `cjson.decode` rejects it. */
+const LONE_SURROGATE = '\\ud83d';
 
 /** Commands whose reply grows with a collection, although it is a number. */
 const COUNTING_COMMANDS = /^(?:llen|[sz]card|[hx]len|zcount)$/;
@@ -77,7 +78,7 @@ export function* stateChanges(
         `large ${role} ${whole.line}`,
         { kind: 'large', key, size: LARGE_COLLECTION_SIZE, usedKeys: [...touched], templateCount: 1 },
       ];
-    for (const [site, change] of storedNumberChanges(key, { call, reads, scratch }))
+    for (const [site, change] of storedValueChanges(key, { call, reads, scratch }, baseline))
       yield [`${site} ${role}`, change];
   }
   yield* missingGroupChanges(call, run, scratch);
@@ -124,8 +125,12 @@ interface KeyUse {
   readonly scratch: ScratchEngine;
 }
 
-/** Enlarges an integer that the script reads: a whole value, or a property in JSON. */
-function* storedNumberChanges(key: ByteString, { call, reads, scratch }: KeyUse): Iterable<Candidate> {
+/** Enlarges an integer that the script reads, or changes a value inside stored JSON. */
+function* storedValueChanges(
+  key: ByteString,
+  { call, reads, scratch }: KeyUse,
+  baseline: Baseline,
+): Iterable<Candidate> {
   const type = scratch.typeOf(key);
   for (const { field, from } of valuesRead(key, { call, reads, scratch })) {
     const change = { kind: 'stored-number', key, from, ...(field !== undefined && { field }) } as const;
@@ -135,17 +140,71 @@ function* storedNumberChanges(key: ByteString, { call, reads, scratch }: KeyUse)
       (type === 'string' || type === 'hash') && timestampUnitMsOf(from, call.nowMs) === undefined;
     if (isCounter && /^\d+$/.test(from))
       yield [site, { ...change, to: bytes(HUGE_NUMBER), isUserData: false }];
-    const properties = /^[[{]/.test(from) ? [...from.matchAll(JSON_PROPERTY_PATTERN)] : [];
-    const integers = properties.filter(({ 2: colon }) => colon !== undefined).slice(0, MAX_CANDIDATE_VALUES);
-    for (const { index, 0: text, 1: name = '', 2: colon } of integers) {
-      const to = bytes(
-        `${from.slice(0, index)}"${name}"${colon}${HUGE_NUMBER}${from.slice(index + text.length)}`,
-      );
-      const isUserData = !call.source.includes(`.${name}`) && !appearsInSource(bytes(name), call.source);
-      const property = { name, from: text.slice(`"${name}"${colon}`.length), to: HUGE_NUMBER };
-      yield [`${site} ${isUserData || name}`, { ...change, to, property, isUserData }];
+    const values = listJsonValues(from);
+    const integers = values
+      .filter(({ name, text }) => name !== '' && /^\d+$/.test(text))
+      .slice(0, MAX_CANDIDATE_VALUES);
+    for (const value of integers) {
+      const isUserData = !isPropertyNamed(value, call);
+      const property = { name: value.name, from: value.text, to: HUGE_NUMBER };
+      const to = replaceJsonValue(from, value, HUGE_NUMBER);
+      yield [`${site} ${isUserData || value.name}`, { ...change, to, property, isUserData }];
     }
+    // The changes imitate JSON.stringify, so they don't apply to what the scripts have encoded themselves.
+    if (!baseline.isEncodedByScripts(from))
+      for (const [jsonSite, edit] of jsonEdits(from, call))
+        if (edit.to !== HUGE_NUMBER)
+          yield [`${site} ${jsonSite}`, { kind: 'json-value', place: { key, from, field }, ...edit }];
   }
+}
+
+function isPropertyNamed({ name }: JsonValue, { source }: ReplayableCall): boolean {
+  return name !== '' && (source.includes(`.${name}`) || appearsInSource(bytes(name), source));
+}
+
+/** Replaces one value with another that JSON.stringify produces. The properties that the script names come first. */
+function* jsonEdits(
+  json: ByteString,
+  call: ReplayableCall,
+): Iterable<readonly [site: string, edit: JsonEdit]> {
+  const values = listJsonValues(json);
+  const named = values.filter((value) => isPropertyNamed(value, call));
+  const others = values.filter((value) => !isPropertyNamed(value, call));
+  const edit = (value: JsonValue, to: string, site = value.path) =>
+    [
+      `json ${site} ${to.slice(-LONE_SURROGATE.length)}`,
+      {
+        path: value.path,
+        from: value.text,
+        to,
+        json: replaceJsonValue(json, value, to),
+        isUserData: !named.includes(value),
+      },
+    ] as const;
+  // Decoding fails whichever string it is, so pick one that is likely to be free text.
+  const text = [...named, ...others].findLast(({ kind }) => kind === 'string');
+  if (text !== undefined) yield edit(text, `${text.text.slice(0, -1)}${LONE_SURROGATE}"`, '');
+  const vary = (all: readonly JsonValue[], limit: number) => [
+    ...all
+      .filter(({ path, text }) => path !== '' && text !== 'null')
+      .slice(0, limit)
+      .map((value) => edit(value, 'null')),
+    ...all
+      .filter(({ kind, text }) => kind === 'array' && text !== '[]')
+      .slice(0, limit)
+      .map((value) => edit(value, '[]')),
+    ...all
+      .filter(({ text }) => /^\d+$/.test(text) && !isTimestamp(text, call.nowMs))
+      .slice(0, limit)
+      .map((value) => edit(value, HUGE_NUMBER)),
+  ];
+  yield* vary(named, MAX_CANDIDATE_FIELDS);
+  yield* vary(others, MAX_CANDIDATE_VALUES);
+}
+
+/** The present time is never 0 or huge. Under fake timers, it may be any date in milliseconds. */
+function isTimestamp(text: string, nowMs: number): boolean {
+  return timestampUnitMsOf(bytes(text), nowMs) !== undefined || /^1\d{12}$/.test(text);
 }
 
 /** Returns the stored values of a key that a call has read or incremented. */
@@ -199,10 +258,12 @@ export function isPlainText(argument: string): boolean {
   return /^[ -~]+$/.test(argument) && !/^[[{"]/.test(argument);
 }
 
-export function* argumentChanges({ args, nowMs }: ReplayableCall): Iterable<Candidate> {
+export function* argumentChanges(call: ReplayableCall): Iterable<Candidate> {
+  const { args, nowMs } = call;
   for (const [index, argument] of args.slice(0, MAX_CANDIDATE_ARGS).entries()) {
-    // The present time is never 0 or huge. Under fake timers, it may be any date in milliseconds.
-    if (timestampUnitMsOf(argument, nowMs) !== undefined || /^1\d{12}$/.test(argument)) continue;
+    if (isTimestamp(argument, nowMs)) continue;
+    for (const [site, edit] of jsonEdits(argument, call))
+      yield [`argument ${index} ${site}`, { kind: 'json-value', place: { index }, ...edit }];
     const values = isNumeric(argument)
       ? [...EDGE_CASE_NUMBERS, `${Math.trunc(Number(argument))}.5`]
       : isPlainText(argument)

@@ -88,9 +88,10 @@ export async function fuzzInTest<Args extends readonly unknown[], Reply>(
   }
 }
 
-/** A typed function never sends `null` for a number, and a made-up stored value would break any invariant. */
+/** A typed function never sends `null` for a number, and a made-up stored or JSON value would break any invariant. */
 function appliesToTypedCall(change: Change): boolean {
-  return change.kind !== 'stored-number' && !(change.kind === 'argument' && change.isNull === true);
+  if (change.kind === 'stored-number' || change.kind === 'json-value') return false;
+  return !(change.kind === 'argument' && change.isNull === true);
 }
 
 async function recordCall<Args extends readonly unknown[]>(

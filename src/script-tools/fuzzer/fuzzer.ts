@@ -73,6 +73,7 @@ const SIMPLICITY: Partial<Record<Change['kind'], number>> = {
   recorded: -1,
   'missing-keys': 1,
   'stored-number': 2,
+  'json-value': 2,
   earlier: 3,
 };
 
@@ -305,7 +306,7 @@ export class Fuzzer {
       return undefined;
     const mustExpire = (key: ByteString): boolean =>
       this.#baseline.alwaysExpires(seed.script, key, keyRoleOf(key, call, run));
-    const mayRoundIntegers = change.kind === 'argument' || change.kind === 'stored-number';
+    const mayRoundIntegers = ['argument', 'stored-number', 'json-value'].includes(change.kind);
     const faults = this.#findFaults(call, run, { mustExpire, mayRoundIntegers }).filter(
       (fault) => !seed.faults.some((known) => faultIdOf(known) === faultIdOf(fault)),
     );

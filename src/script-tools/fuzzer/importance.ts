@@ -26,6 +26,11 @@ export function rateImportance(
   if (fault.rule === 'invariant') return 'error';
   if (change.kind === 'stored-number')
     return change.isUserData && fault.rule === 'bad-number' ? 'warning' : 'unlikely';
+  if (change.kind === 'json-value') {
+    // A call that fails before it writes tells its caller, and leaves nothing to repair.
+    const isHalfDone = fault.rule === 'runtime-error' && run.commands.some(({ isWrite }) => isWrite);
+    return isHalfDone || (change.isUserData && fault.rule === 'bad-number') ? 'warning' : 'unlikely';
+  }
   const first = change.kind === 'earlier' ? change : { change, call };
   if (first.change.kind !== 'argument') return 'error';
   const { index, value } = first.change;

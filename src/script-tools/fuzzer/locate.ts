@@ -70,6 +70,7 @@ function causesOfChange(change: Change, call: ReplayableCall): readonly string[]
     const name = argumentsOf(call)[change.index] ?? '';
     return [`${change.value} ${name === '' ? `${change.index} ${scriptIdOf(call)}` : name}`];
   }
+  if (change.kind === 'json-value') return [`json ${change.path || scriptIdOf(call)} ${change.to}`];
   // A JSON document moves between keys, and any of its numbers is spoiled by the same round trip through cjson.
   const property = change.kind === 'stored-number' ? change.property : undefined;
   const isMissing = change.kind === 'expired' || change.kind === 'missing-keys';

@@ -174,6 +174,7 @@ describe('an unusual value', () => {
     expect(
       (await report({ 'a.lua': source }, ['RPUSH q {"tries":1,"userId":7}', 'a.lua 2 q done'])).likely,
     ).toMatchObject([
+      { line: 2, severity: 'warning', change: 'the JSON field "tries" of "q" is null instead of 1' },
       {
         line: 3,
         rule: 'bad-number',
@@ -392,5 +393,67 @@ return redis.call('ZREM', KEYS[1], unpack(old))`;
     enterProject({ 'trim.lua': trim(500).replace(/.*\n/, '') });
     expect((await run(calls, { ...flags, all: true })).text).toContain('(empty-list)');
     expect((await run(calls, flags)).text).not.toContain('(empty-list)');
+  });
+});
+
+describe('a value inside JSON', () => {
+  const flags = { ignore: ['slow-at-scale'] };
+  const WRITE = "redis.call('INCR', KEYS[1])\n";
+  const JOB = '{"id":"a","tags":["x"],"n":1,"text":"hi"}';
+  const SURROGATE = 'ends in half an emoji (a lone surrogate), as slice() can leave it';
+
+  it.each([
+    ['return 1', `the JSON field "text" of ARGV[1] ${SURROGATE}`],
+    ["return 'job:' .. job.id", 'the JSON field "id" of ARGV[1] is null instead of "a"'],
+    [
+      "return redis.call('SADD', 's', unpack(job.tags))",
+      'the JSON field "tags" of ARGV[1] is [] instead of ["x"]',
+    ],
+    [
+      "return redis.call('INCRBY', 'c', '' .. job.n)",
+      'the JSON field "n" of ARGV[1] is 1000000000000001 instead of 1',
+    ],
+  ])('is listed only if the script has written when %s fails', async (last, change) => {
+    const decode = 'local job = cjson.decode(ARGV[1])\n';
+    const late = await report({ 'a.lua': WRITE + decode + last }, [`a.lua 1 k ${JOB}`], flags);
+    expect(late.code).toBe(0);
+    expect(late.likely).toContainEqual(expect.objectContaining({ change, severity: 'warning' }));
+    const early = await report({ 'a.lua': decode + last }, [`a.lua 1 k ${JOB}`], flags);
+    expect(early.likely).toEqual([]);
+  });
+
+  const DECODE = "\nredis.call('HSET', KEYS[2], cjson.decode(job).id, job)";
+
+  it.each([
+    [`RPUSH q ${JOB}`, "local job = redis.call('LPOP', KEYS[1])"],
+    [`SADD q ${JOB}`, "local job = redis.call('SPOP', KEYS[1])"],
+    [`ZADD q 1 ${JOB}`, "local job = redis.call('ZPOPMIN', KEYS[1])[1]"],
+    [`SET q ${JOB}`, "local job = redis.call('GETDEL', KEYS[1])"],
+    [`HSET q a ${JOB}`, "local job = redis.call('HGET', KEYS[1], 'a') redis.call('HDEL', KEYS[1], 'a')"],
+  ])('is changed in the data of %s, which shows that the job is lost', async (setup, take) => {
+    const files = { 'a.lua': `${take} if not job then return end${DECODE}` };
+    expect((await report(files, [setup, 'a.lua 2 q active'], flags)).likely).toContainEqual(
+      expect.objectContaining({
+        line: 2,
+        change: expect.stringContaining(SURROGATE),
+        leftBehind: ['"q" is deleted'],
+      }),
+    );
+  });
+
+  it('is not listed if the script checks it', async () => {
+    const source = `local text = redis.call('LPOP', KEYS[1]) if not text then return end
+      local ok, job = pcall(cjson.decode, text)
+      if ok and type(job.id) == 'string' then redis.call('HSET', KEYS[2], job.id, text)
+      else redis.call('RPUSH', 'dead', text) end`;
+    expect((await report({ 'a.lua': source }, [`RPUSH q ${JOB}`, 'a.lua 2 q active'], flags)).likely).toEqual(
+      [],
+    );
+  });
+
+  it('is left alone if a script has encoded it', async () => {
+    const source = `${WRITE}local state = cjson.decode(redis.call('GET', KEYS[2]) or '{"left":5,"plan":"free"}')
+      redis.call('SET', KEYS[2], cjson.encode({ left = state.left - 1, plan = state.plan }))`;
+    expect((await report({ 'a.lua': source }, ['a.lua 2 k s', 'a.lua 2 k s'], flags)).likely).toEqual([]);
   });
 });

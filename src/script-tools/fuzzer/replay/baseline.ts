@@ -2,6 +2,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { ReplayableCall } from '../../../embedded/engine/script/call-recorder.ts';
 import { elementsIn } from '../../../embedded/engine/script/command-work.ts';
+import { jsonShapeOf } from '../json-value.ts';
 import type { Run, ScratchEngine } from './scratch-engine.ts';
 
 /** Returns the keys that a run has written, each with the last line that did so. */
@@ -33,6 +34,9 @@ export class Baseline {
   /** The names in the commands with which scripts have written to hashes. */
   readonly #writtenHashFields = new Set<ByteString>();
 
+  /** The shapes of the JSON that scripts have stored without having received or read JSON of that shape. */
+  readonly #encodedJsonShapes = new Set<string>();
+
   /** Learns from a recorded call that has just been replayed on `scratch`. */
   addRun(script: string, call: ReplayableCall, run: Run, scratch: ScratchEngine): void {
     const roles = this.#hasTtlByScriptAndRole.get(script) ?? new Map<string, boolean>();
@@ -47,8 +51,25 @@ export class Baseline {
     }
     for (const { isWrite, name, argv } of run.commands)
       if (isWrite && name.startsWith('h')) for (const arg of argv.slice(2)) this.#writtenHashFields.add(arg);
+    this.#addEncodedJson(call, run);
     for (const key of [...writtenKeys(run).keys()].slice(0, MAX_SAMPLED_KEYS))
       if (!call.data.some(({ name }) => name === key)) this.addCreatedKey(key, scratch);
+  }
+
+  #addEncodedJson({ args }: ReplayableCall, { commands }: Run): void {
+    const shapesOf = (texts: readonly unknown[]) =>
+      texts.flatMap((text) => (typeof text === 'string' && jsonShapeOf(text)) || []);
+    const written = shapesOf(commands.flatMap(({ isWrite, argv }) => (isWrite ? argv : [])));
+    if (written.length === 0) return;
+    const given = new Set(
+      shapesOf([...args, ...commands.flatMap(({ reply }) => elementsIn(reply) ?? [reply])]),
+    );
+    for (const shape of written) if (!given.has(shape)) this.#encodedJsonShapes.add(shape);
+  }
+
+  /** Whether scripts build JSON of this shape themselves, as a rate limiter does with its state. */
+  isEncodedByScripts(json: ByteString): boolean {
+    return this.#encodedJsonShapes.has(jsonShapeOf(json) ?? '');
   }
 
   /** Learns from a key that a script has just created. */

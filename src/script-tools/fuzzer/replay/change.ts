@@ -1,10 +1,10 @@
 /** The changes that production makes to a call: how to describe each, and how to apply it. */
-import { type ByteString, bytes } from '../../../base/bytes.ts';
+import { type ByteString, bytes, toText } from '../../../base/bytes.ts';
 import type { ReplayableCall } from '../../../embedded/engine/script/call-recorder.ts';
 import { type EnlargedCollection, Enlarger, readValue } from './enlarge.ts';
 import { describeInput, type Enlargement, enlargeCall } from './growth-input.ts';
 import type { ScratchEngine } from './scratch-engine.ts';
-import { formatDuration, listValues, quote } from './text.ts';
+import { formatDuration, listValues, quote, shorten } from './text.ts';
 
 export type Change =
   | { readonly kind: 'none' }
@@ -27,16 +27,37 @@ export type Change =
       readonly isNull?: boolean;
     }
   | StoredNumberChange
+  | JsonValueChange
   /** The change was made to an earlier call, and its effect is already in this call's data. */
   | { readonly kind: 'earlier'; readonly call: ReplayableCall; readonly change: Change };
 
-/** Replaces a string, a hash value or a member with one that contains a large number. */
-interface StoredNumberChange {
-  readonly kind: 'stored-number';
+/** A string, a hash value or a member. */
+interface StoredValue {
   readonly key: ByteString;
   /** The field, if the key is a hash. */
-  readonly field?: ByteString;
+  readonly field?: ByteString | undefined;
   readonly from: ByteString;
+}
+
+/** Replaces the value at `path` in a JSON text. */
+export interface JsonEdit {
+  readonly path: string;
+  readonly from: string;
+  readonly to: string;
+  /** The whole text after the edit. */
+  readonly json: ByteString;
+  /** Whether the script doesn't mention the property. */
+  readonly isUserData: boolean;
+}
+
+interface JsonValueChange extends JsonEdit {
+  readonly kind: 'json-value';
+  readonly place: StoredValue | { readonly index: number };
+}
+
+/** Replaces a stored value with one that contains a large number. */
+interface StoredNumberChange extends StoredValue {
+  readonly kind: 'stored-number';
   readonly to: ByteString;
   /** The JSON property that holds the number, and the number before the change. */
   readonly property?: { readonly name: string; readonly from: string; readonly to: string };
@@ -75,6 +96,8 @@ export function describeChange(change: Change, call: ReplayableCall, names: Scri
       return `the keys ${listValues(change.keys.map(quote))} are all missing`;
     case 'stored-number':
       return describeStoredNumber(change);
+    case 'json-value':
+      return describeJsonEdit(change);
     case 'earlier':
       return `${describeChange(change.change, change.call, names)} in an earlier call of ${names.fileOf(change.call)}`;
     case 'missing-field':
@@ -112,8 +135,21 @@ function describeEnlargement({ inputs, size }: Enlargement): string {
   return inputs.map(describe).join(' and ');
 }
 
-function describeStoredNumber({ key, field, from, to, property }: StoredNumberChange): string {
-  const place = `${field === undefined ? '' : `${quote(field)} in `}${quote(key)}`;
+function describeStoredValue({ key, field }: StoredValue): string {
+  return `${field === undefined ? '' : `${quote(field)} in `}${quote(key)}`;
+}
+
+function describeJsonEdit({ place, path, from, to }: JsonValueChange): string {
+  const owner = 'index' in place ? `ARGV[${place.index + 1}]` : describeStoredValue(place);
+  const subject = path === '' ? `the JSON in ${owner}` : `the JSON field ${quote(path)} of ${owner}`;
+  return to.startsWith('"')
+    ? `${subject} ends in half an emoji (a lone surrogate), as slice() can leave it`
+    : `${subject} is ${to} instead of ${shorten(toText(bytes(from)))}`;
+}
+
+function describeStoredNumber(change: StoredNumberChange): string {
+  const { from, to, property } = change;
+  const place = describeStoredValue(change);
   return property === undefined
     ? `${place} contains ${quote(to)} instead of ${quote(from)}`
     : `the JSON field ${quote(property.name)} of ${place} is ${property.to} instead of ${property.from}`;
@@ -132,6 +168,7 @@ function describePosition(index: number, args: readonly ByteString[]): string {
 
 /** Returns the keys that a change is about. */
 export function changedKeys(change: Change): readonly ByteString[] {
+  if (change.kind === 'json-value') return 'key' in change.place ? [change.place.key] : [];
   return 'keys' in change ? change.keys : 'key' in change ? [change.key] : [];
 }
 
@@ -149,7 +186,11 @@ export function applyChange(
       scratch.send('DEL', ...changedKeys(change));
       break;
     case 'stored-number':
-      replaceValue(scratch, change);
+      replaceValue(scratch, change, change.to);
+      break;
+    case 'json-value':
+      if ('index' in change.place) return { ...call, args: call.args.with(change.place.index, change.json) };
+      replaceValue(scratch, change.place, change.json);
       break;
     case 'missing-field':
       scratch.send(scratch.typeOf(change.key) === 'hash' ? 'HDEL' : 'ZREM', change.key, change.field);
@@ -169,7 +210,11 @@ export function applyChange(
   return call;
 }
 
-function replaceValue(scratch: ScratchEngine, { key, from, to, field = from }: StoredNumberChange): void {
+function replaceValue(
+  scratch: ScratchEngine,
+  { key, from, field = from }: StoredValue,
+  to: ByteString,
+): void {
   const type = scratch.typeOf(key);
   if (type === 'string') scratch.send('SET', key, to, 'KEEPTTL');
   if (type === 'list') scratch.send('LSET', key, scratch.send('LPOS', key, from) as number, to);

@@ -7,11 +7,13 @@ const MAX_QUOTED_LENGTH = 60;
 export function quote(arg: ByteString | string): string {
   const text = toText(bytes(arg));
   if (/^-?\d[\d.]{0,30}$/.test(text)) return text;
-  return JSON.stringify(
-    text.length > MAX_QUOTED_LENGTH
-      ? `${text.slice(0, MAX_QUOTED_LENGTH / 3)}…${text.slice((-2 * MAX_QUOTED_LENGTH) / 3)}`
-      : text,
-  );
+  return JSON.stringify(shorten(text));
+}
+
+export function shorten(text: string): string {
+  return text.length > MAX_QUOTED_LENGTH
+    ? `${text.slice(0, MAX_QUOTED_LENGTH / 3)}…${text.slice((-2 * MAX_QUOTED_LENGTH) / 3)}`
+    : text;
 }
 
 const MAX_LISTED_VALUES = 6;
