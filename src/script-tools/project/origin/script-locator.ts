@@ -16,7 +16,7 @@ const PROJECT_FILES = ['**/*.lua', JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES];
 export class LocatedScript {
   readonly source: ByteString;
   readonly files: readonly MatchedFile[];
-  /** The `FILE`, `FILE:NAME` or `FILE:LINE` that selects a script in a string on the command line. */
+  /** Selects a script in a string on the command line: its file, followed by its name or line if necessary. */
   readonly selector: string | undefined;
 
   constructor(source: ByteString, files: readonly MatchedFile[], selector?: string) {
