@@ -2,11 +2,11 @@
 import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
 import { elementsIn } from '../../embedded/engine/script/command-work.ts';
-import { type JsonValue, listJsonValues, replaceJsonValue } from './json-value.ts';
 import { stringsIn } from './oracle.ts';
 import { appearsInSource, type Baseline, fieldsOf, keyRoleOf } from './replay/baseline.ts';
 import { type Change, DAY_MS, type JsonEdit, timestampUnitMsOf } from './replay/change.ts';
 import { COMMANDS_BY_COLLECTION_TYPE } from './replay/enlarge.ts';
+import { type JsonValue, listJsonValues, replaceJsonValue } from './replay/json-value.ts';
 import type { ExecutedCommand, Run, ScratchEngine } from './replay/scratch-engine.ts';
 
 /** A change, and a name for it that is the same for the equivalent change of another call of the script. */

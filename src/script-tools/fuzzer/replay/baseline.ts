@@ -2,7 +2,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { ReplayableCall } from '../../../embedded/engine/script/call-recorder.ts';
 import { elementsIn } from '../../../embedded/engine/script/command-work.ts';
-import { jsonShapeOf } from '../json-value.ts';
+import { jsonShapeOf } from './json-value.ts';
 import type { Run, ScratchEngine } from './scratch-engine.ts';
 
 /** Returns the keys that a run has written, each with the last line that did so. */

@@ -1,5 +1,5 @@
 /** Finds the values in a JSON text, so that one can be replaced while every other byte stays the same. */
-import { type ByteString, bytes } from '../../base/bytes.ts';
+import { type ByteString, bytes } from '../../../base/bytes.ts';
 
 export interface JsonValue {
   readonly kind: 'string' | 'number' | 'array' | 'object' | 'literal';

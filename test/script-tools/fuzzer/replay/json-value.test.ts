@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { listJsonValues, replaceJsonValue } from '../../../src/script-tools/fuzzer/json-value.ts';
+import { listJsonValues, replaceJsonValue } from '../../../../src/script-tools/fuzzer/replay/json-value.ts';
 
 it('lists each value with its path', () => {
   const json = String.raw`{"a" : [1, {"b":"}\""}, 3], "c": null}`;
