@@ -295,8 +295,10 @@ export class Actor {
 
   /** Whether the actor is waiting for no operation and no message. It may be sleeping. */
   get isIdle(): boolean {
+    // No caller runs during a hook, so a hook that has subscribed can't be waiting for their messages.
+    const mayAwaitMessage = this.isSubscribed && this.role !== 'hook';
     return (
-      this.pendingOperations.length + this.openCalls.size + this.blockedSteps.size === 0 && !this.isSubscribed
+      this.pendingOperations.length + this.openCalls.size + this.blockedSteps.size === 0 && !mayAwaitMessage
     );
   }
 

@@ -192,6 +192,12 @@ for (const [name, open] of Object.entries(DRIVERS))
 
     if (name === 'PGlite') return;
 
+    it('waits for a query of `setup` after that has subscribed to a channel', async () => {
+      const setup = (redis: Redis) => redis.subscribe('news').then(() => db.query('SELECT pg_sleep(0.03)'));
+      const add = async () => void (await db.query('UPDATE items SET n = n + 1'));
+      expect(await explore({ ...OPTIONS, setup, clients: [add, add] })).toMatchObject({ isComplete: true });
+    });
+
     it("restoreDatabase throws, and leaves the data unchanged, if the user can't turn off foreign keys", async () => {
       await db.query('DROP ROLE IF EXISTS guest');
       await db.query('CREATE ROLE guest LOGIN IN ROLE pg_read_all_data, pg_write_all_data');
