@@ -72,6 +72,8 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
   const losesLocks = runner.scenario.faults.includes('lost lock');
   // The other caveats would only be symptoms of this.
   if (losesLocks && runtime.locks.usesOwnEngine) throw new Error(OWN_ENGINE_ERROR);
+  // Taking a lock is a write too, which only the sweep tells from the others.
+  const hasWritten = coverage.sweep?.hasWrites ?? runner.hasWritten;
   const blindSpots = [
     coverage.collision && describeCollision(coverage.collision),
     ...listBlindSpots(runner),
@@ -82,7 +84,7 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
       runtime.locks.coverage === 'taken over' &&
       databases.connectionUse.isSingle &&
       ONE_CONNECTION_WARNING,
-    !databases.isEmpty && !databases.hasSeenRowChange && !runner.hasWritten && NO_WRITES_WARNING,
+    !databases.isEmpty && !databases.hasSeenRowChange && !hasWritten && NO_WRITES_WARNING,
   ].filter((each) => typeof each === 'string');
   const unshared = describeUnsharedData(runner);
   const reason = explainNothingChecked(runner, coverage) ?? (runner.usesDefaultCheck ? unshared : undefined);

@@ -16,6 +16,8 @@ const TIMEOUT_MARGIN_MS = 700;
 const TYPICAL_TEST_TIMEOUT_MS = 5_000;
 /** The fraction of its test's timeout that a search may use for the schedules without which it would fail. */
 const ESSENTIAL_TIMEOUT_FRACTION = 0.9;
+/** Confirming a failure and preparing its report take about this many schedules. */
+const REPORT_SCHEDULES = 6;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
 interface Limits {
@@ -36,7 +38,7 @@ export class Budget {
   readonly #maxSchedules: number;
   readonly #maxWork: number;
   readonly #deadlineSeconds: number;
-  readonly #essentialDeadlineSeconds: number;
+  readonly #timeoutSeconds: number;
   #spentWork = 0;
   #refunded = { schedules: 0, work: 0 };
   readonly #createdAt = hrtime();
@@ -53,10 +55,7 @@ export class Budget {
       Math.min(timeoutMs, TYPICAL_TEST_TIMEOUT_MS) - TIMEOUT_MARGIN_MS,
     );
     this.#deadlineSeconds = isDefault ? allowedMs / 1000 : UNLIMITED;
-    this.#essentialDeadlineSeconds = Math.max(
-      this.#deadlineSeconds,
-      (timeoutMs * ESSENTIAL_TIMEOUT_FRACTION) / 1000,
-    );
+    this.#timeoutSeconds = timeoutMs / 1000;
   }
 
   spend({ moves, events }: Pick<Execution, 'moves' | 'events'>, connections: number): void {
@@ -117,10 +116,17 @@ export class Budget {
 
   /** Like `isExhausted`, for schedules without which the test fails. They may use nearly all of its timeout. */
   isExhaustedForEssentials(): boolean {
-    return (
-      this.isExhausted() &&
-      (this.#spentFraction >= 1 || secondsSince(this.#createdAt) >= this.#essentialDeadlineSeconds)
+    return this.isExhausted() && (this.#spentFraction >= 1 || this.isNearTimeout);
+  }
+
+  /** Whether the test has just enough time left to confirm a failure and report it. */
+  get isNearTimeout(): boolean {
+    const secondsPerSchedule = secondsSince(this.#firstScheduleStartedAt) / Math.max(1, this.scheduleCount);
+    const lastSeconds = Math.min(
+      this.#timeoutSeconds * ESSENTIAL_TIMEOUT_FRACTION,
+      this.#timeoutSeconds - REPORT_SCHEDULES * secondsPerSchedule,
     );
+    return secondsSince(this.#createdAt) >= Math.max(this.#deadlineSeconds, lastSeconds);
   }
 
   /** Whether the given fraction of the budget has been used. An infinite fraction never is. */

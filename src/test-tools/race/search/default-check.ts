@@ -87,6 +87,8 @@ export class DefaultCheck {
         ? this.#fruitlessRunCount >= MIN_SERIAL_RUNS
         : runs >= MIN_SERIAL_RUNS && budget.isExhausted(SERIAL_BUDGET_FRACTION);
       if (hasTriedEnough && search.preemptionBound >= reorderings) break;
+      // A report that admits to missing serial executions is more use than the test runner's timeout.
+      if (losesLock(moves) && budget.isNearTimeout) break;
       const failure = await search.explore(goal, UNLIMITED, 1);
       if (failure !== undefined) return { run: failure };
       match = serialOutcomes.match(outcome);

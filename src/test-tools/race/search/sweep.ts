@@ -33,6 +33,8 @@ export interface SweepCoverage {
   readonly plannedCount: number;
   /** The number of schedules, at the start of the sweep, that take the lock away before each of one caller's writes. */
   readonly essentialCount: number;
+  /** Whether the callers change anything but their locks if they run one at a time. */
+  readonly hasWrites: boolean;
   /** The number of points at which the longer critical section can lose its lock. */
   readonly stepCount: number;
   readonly lockNames: readonly string[];
@@ -105,6 +107,7 @@ export async function sweep(
       passedCount,
       plannedCount: plans.length,
       essentialCount,
+      hasWrites: [a, b].some((run) => run.events.some((each) => isWrite(run, each))),
       stepCount: Math.max(listLosses(a, 0).length, listLosses(b, 1).length),
       lockNames: a.lockNames.length > 0 ? a.lockNames : b.lockNames,
       areCallersAlike: `${listStepNames(a, 0)}` === `${listStepNames(b, 1)}`,
@@ -231,10 +234,13 @@ function listLossesBeforeWrites(run: SerialRun): readonly Prefix[] {
   return all.map((_, at) => all[at % 2 === 0 ? all.length - 1 - at / 2 : (at - 1) / 2]!);
 }
 
-function precedesWrite({ events, points, writes }: SerialRun, loss: Prefix): boolean {
+function precedesWrite(run: SerialRun, loss: Prefix): boolean {
+  return isWrite(run, run.events[run.points[loss.length - 1]!.eventCount]);
+}
+
+function isWrite({ events, writes }: Run, event: Run['events'][number] | undefined): boolean {
   const lockKeys = events.flatMap((each) => (each.kind === 'step' ? each.grantedKeys : []));
-  const next = events[points[loss.length - 1]!.eventCount];
-  return next?.kind === 'step' && isLastingWrite(next, writes, lockKeys);
+  return event?.kind === 'step' && isLastingWrite(event, writes, lockKeys);
 }
 
 function listPausesOrLosses(run: SerialRun, caller: number): readonly Prefix[] {

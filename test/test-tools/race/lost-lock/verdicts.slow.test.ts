@@ -37,6 +37,11 @@ function prepare(handle: Handler, options?: Partial<ExploreOptions>): ExploreOpt
 const reportOf = (...args: Parameters<typeof prepare>) => messageOf(explore(prepare(...args)));
 const fail = () => Promise.reject(new Error('conflict'));
 
+it('warns if the callers query a database, but change nothing except their lock', async () => {
+  const look: Handler = ({ using }) => using(async () => (await db.query('SELECT * FROM seats')).rows);
+  expect(await warningOf(prepare(look))).toContain('no caller changed anything');
+});
+
 describe('a failed call', () => {
   const bookSeat =
     (pay: () => unknown, sql: Database = db): Handler =>

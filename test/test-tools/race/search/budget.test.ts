@@ -20,6 +20,15 @@ it("the search budget runs out before the test's timeout, unless the `schedules`
   expect([byDefault.isExhausted(), byDefault.hasTimedOut, own.isExhausted()]).toEqual([true, true, false]);
 });
 
+it("the essential schedules may use nearly all of the test's timeout, but no more than the `schedules` option", () => {
+  const cut = (budget: Budget) => vi.spyOn(budget, 'isExhausted').mockReturnValue(true) && budget;
+  const budgets = [{ timeoutMs: 600_000 }, { timeoutMs: 0 }, { timeoutMs: 600_000, schedules: 1 }].map(
+    (each) => cut(new Budget(each)),
+  );
+  for (const budget of budgets) budget.spend(RUN, 0);
+  expect(budgets.map((each) => each.isExhaustedForEssentials())).toEqual([false, true, true]);
+});
+
 it('reads the timeout of the running test', { timeout: 77_000 }, () => {
   expect(readTestTimeoutMs()).toBeGreaterThanOrEqual(77_000 / 2);
   expect(readTestTimeoutMs()).toBeLessThanOrEqual(77_000);
