@@ -169,7 +169,7 @@ function listPossibleTables(sides: Pair<Side>, numbers: Pair<readonly Occurrence
   return [NO_TABLE, ...tables];
 }
 
-/** Puts the table `orders` first for the field `orderId`. This only saves attempts. */
+/** Puts a table first if the position is named after it. This only saves attempts. */
 function rateName(table: string, position: string): number {
   const simplify = (name: string) => name.toLowerCase().replace(/[^a-z]/g, '');
   const stem = simplify(table.split('.').at(-1) ?? '').replace(/(ie|e)?s$/, '');

@@ -76,6 +76,8 @@ export async function runReplayCode(explorer: Explorer, runner: Runner, code: Re
 /** Returns the replay code of a failure, with the start time if the failure depends on it. */
 export async function addStartTime(explorer: Explorer, runner: Runner, code: string): Promise<string> {
   const { startMs, hasReadDate } = runner.sandbox.runtime;
+  // Each replay repeats the serial schedules, and the test's timeout must not take the report away.
+  if (runner.budget.isDefault && runner.budget.isPastHardDeadline) return code;
   const failsAt = async (atMs: number) =>
     (await tryReplay(explorer, runner, { ...parseReplayCode(code), startMs: atMs }))?.problem !== undefined;
   if (!hasReadDate || (await failsAt(LEGACY_START_MS))) return code;
