@@ -3,6 +3,7 @@
  * asynchronous resource, which Node reports to async hooks.
  */
 import { AsyncLocalStorage, AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
+import { processSeed } from '../../../base/structs/hash-table/hash.ts';
 import {
   startManagingPromiseHooks,
   stopManagingPromiseHooks,
@@ -78,6 +79,8 @@ function registerAsyncLocalStorageHook(): void {
 /** Watches every turn of a timeline until the returned function is called. */
 export function watchForRealTime(timeline: Timeline, onRealTimeUse: RealTimeListener): () => void {
   const watch: RealTimeWatch = { timeline, onRealTimeUse, reportedRealTimeUses: new Set() };
+  // A server would otherwise draw this seed during a turn, when one of its hash tables first grows.
+  processSeed();
   activeWatches.add(watch);
   registerAsyncLocalStorageHook();
   realTimeAsyncHook.enable();
