@@ -58,6 +58,20 @@ it("records an owner's key as released when another client overwrites it", async
   ]);
 });
 
+it("doesn't take PERSIST for a renewal once the key's value is no longer a lock", async () => {
+  const writes = [
+    ['SET', 'r1', 'holder', 'PXAT', '9'],
+    ['SET', 'r1', 'free', 'KEEPTTL'],
+    ['PERSIST', 'r1'],
+  ];
+  const parseLockKey = (resource: string, holder: string) =>
+    holder === 'free' ? undefined : { resource, holder };
+  expect(await historyOf(writes, { parseLockKey })).toEqual([
+    ['key-granted', 0],
+    ['key-expired', 10_000],
+  ]);
+});
+
 describe('an owner with two permits of one semaphore', () => {
   const older = ['SET', 'lock:permit:0:{api}', 'me|1', 'PXAT', '9'];
   const newer = ['SET', 'lock:permit:1:{api}', 'me|2', 'PXAT', '29'];
