@@ -13,7 +13,6 @@ type Mode = EventOf<'acquire'>['mode'];
 export type UncheckedGuarantees = Readonly<Partial<Record<GuaranteeName, string>>>;
 
 const NO_MUTEX = 'no run used the lock as a mutex';
-const NO_TOKENS = 'the adapter has fenced: false';
 const NO_KEYS = "the adapter didn't recognise the lock's keys";
 const NO_READER_KEYS = "the adapter didn't recognise the readers' keys";
 
@@ -23,9 +22,9 @@ const NOT_APPLICABLE_REASONS: UncheckedGuarantees = {
   linearizable: NO_MUTEX,
   'readers-writers': 'no read lock was granted (see readReader)',
   permits: 'the lock is not a semaphore (see permits)',
-  told: 'the adapter has no tells',
-  tokens: NO_TOKENS,
-  'lost-update': NO_TOKENS,
+  told: 'the adapter has no tells, or the lab saw neither a deadline nor a key',
+  tokens: 'the adapter has fenced: false, or the lock is a semaphore',
+  'lost-update': 'the adapter has fenced: false',
   bypass: 'the search sets no limit (see guarantees.bypass)',
   failover: 'no mutex was tested in a Sentinel or cluster failover',
   'once-per-period': 'no periodic job ran',

@@ -10,16 +10,19 @@ import { type Checker, DATA_LOSS_ASSUMPTIONS, type Violation } from './violation
 export const fencingTokenChecker: Checker = {
   guarantee: 'tokens',
   description: 'Fencing tokens are unique for a resource and increase from holder to holder.',
-  appliesTo: ({ header }) => header.promises.fenced,
+  appliesTo: ({ header, holds }) => header.promises.fenced && holds.some(hasOnePermit),
   *findViolations({ holds }) {
-    const mutexes = holds.filter(({ acquireEvent }) => acquireEvent.limit === 1);
-    for (const ofResource of groupByResource(mutexes).values()) {
+    for (const ofResource of groupByResource(holds.filter(hasOnePermit)).values()) {
       yield* findMissingTokens(ofResource);
       yield* findDuplicateTokens(ofResource.filter(({ acquireEvent }) => acquireEvent.mode === 'exclusive'));
       yield* findDecreasingTokens(ofResource);
     }
   },
 };
+
+function hasOnePermit({ acquireEvent }: GrantedLock): boolean {
+  return acquireEvent.limit === 1;
+}
 
 function* findMissingTokens(holds: readonly GrantedLock[]): Iterable<Violation> {
   for (const hold of holds)

@@ -9,7 +9,11 @@ import { type Checker, CLOCK_ASSUMPTIONS, type Violation } from './violation.ts'
 export const lossNotificationChecker: Checker = {
   guarantee: 'told',
   description: 'A holder is notified promptly when its lock expires.',
-  appliesTo: ({ header }) => header.promises.tellUs !== undefined,
+  appliesTo: ({ header, holds, watchedKeys }) =>
+    header.promises.tellUs !== undefined &&
+    holds.some(
+      ({ deadlineUs, acquireEvent }) => Number.isFinite(deadlineUs) || watchedKeys.includes(acquireEvent),
+    ),
   *findViolations(facts) {
     for (const hold of facts.holds) {
       const deadlineUs = effectiveDeadlineUs(hold, facts);
