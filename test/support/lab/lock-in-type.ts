@@ -129,10 +129,10 @@ export function semaphoreInSortedSet({
   };
 }
 
-/** Returns a read-write lock. Its readers share one key, and so its TTL. */
+/** Returns a read-write lock. Its readers share one key, and so its TTL. `onGrant` is Lua that runs with each grant. */
 export function readWriteLockIn(
   types: { readonly writer: StorageName; readonly readers: 'set' | 'hash field' },
-  { ignoresReaders = false } = {},
+  { ignoresReaders = false, onGrant = '' } = {},
 ): ClientAdapter<BasicLock> {
   const writer: Storage = STORAGES[types.writer];
   const readers: Storage = STORAGES[types.readers];
@@ -142,12 +142,12 @@ export function readWriteLockIn(
   const renew =
     "if redis.call('PTTL', KEYS[1]) < tonumber(ARGV[2]) then redis.call('PEXPIRE', KEYS[1], ARGV[2]) end return 1";
   const reading = {
-    acquire: `${refuse} ${onReaders(`${readers.write} ${renew}`)}`,
+    acquire: `${refuse} ${onGrant} ${onReaders(`${readers.write} ${renew}`)}`,
     renew: onReaders(`if not (${readers.isOwn}) then return 0 end ${renew}`),
     release: onReaders(`return redis.call('${types.readers === 'set' ? 'SREM' : 'HDEL'}', KEYS[1], ARGV[1])`),
   };
   const writing = {
-    acquire: `${refuse} ${ignoresReaders ? '' : onReaders(refuse)} ${writer.write} return ${expire}`,
+    acquire: `${refuse} ${ignoresReaders ? '' : onReaders(refuse)} ${onGrant} ${writer.write} return ${expire}`,
     renew: `if not (${writer.isOwn}) then return 0 end return ${expire}`,
     release: `if not (${writer.isOwn}) then return 0 end return redis.call('DEL', KEYS[1])`,
   };

@@ -3,6 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import {
   type BasicLock,
+  type ClientAdapter,
   checkHistory,
   type Fault,
   hashHistory,
@@ -31,7 +32,22 @@ const SEEDS = 8;
 
 const listFailures = async (adapter: LabAdapter<BasicLock>, options = {}) =>
   Object.keys((await runSuite(adapter, { seeds: SEEDS, ...options })).errors);
-const withoutReadEntry = ({ readEntry: _, ...adapter }: LabAdapter<BasicLock>) => adapter;
+const withoutReadEntry = ({ readEntry: _, ...adapter }: ClientAdapter<BasicLock>) => adapter;
+const pasteLastLine = (warning = '') => new Function(`return { ${warning.split('\n').at(-1)} }`)();
+
+function withAcquire(
+  adapter: ClientAdapter<BasicLock>,
+  acquire: (
+    lock: BasicLock,
+    request: Parameters<BasicLock['acquire']>[0],
+  ) => ReturnType<BasicLock['acquire']>,
+): ClientAdapter<BasicLock> {
+  const startOn: typeof adapter.startOn = (context) => {
+    const lock = adapter.startOn(context);
+    return { ...lock, acquire: (request) => acquire(lock, request) };
+  };
+  return { ...adapter, startOn };
+}
 
 const TWO_HOLDERS = ['exclusion', 'deadline', 'linearizable'];
 
@@ -181,11 +197,11 @@ describe('a read-write lock', () => {
   const readEntry = STORAGES['hash field'].readEntry;
 
   describe.each([
-    ['a string and a set', { writer: 'string', readers: 'set' }, {}],
-    ['two hashes', { writer: 'hash field', readers: 'hash field' }, { readEntry }],
-  ] as const)('in %s', (_, types, changes) => {
+    ['a string and a set', { writer: 'string', readers: 'set' }],
+    ['two hashes', { writer: 'hash field', readers: 'hash field' }],
+  ] as const)('in %s', (_, types) => {
     it('passes', async () => {
-      const { errors, skipped } = await runSuite({ ...readWriteLockIn(types), ...changes }, { seeds: SEEDS });
+      const { errors, skipped } = await runSuite({ ...readWriteLockIn(types), readEntry }, { seeds: SEEDS });
       expect(errors).toEqual({});
       expect(skipped).not.toHaveProperty('readers-writers');
     });
@@ -198,7 +214,7 @@ describe('a read-write lock', () => {
         { kind: 'failover', node: 'i1', atMs: 6_100, lagMs: 0 },
       ];
       const plan = planOf({ instances: 1, faults, workload: { rounds: 40, thinkMs: 100, workMs: 400 } });
-      const history = await run({ seed: 1, plan, adapter: { ...readWriteLockIn(types), ...changes } });
+      const history = await run({ seed: 1, plan, adapter: { ...readWriteLockIn(types), readEntry } });
       const keys = [...buildRunFacts(history).keyLifetimes.values()].flat();
       expect(keys.some(({ fromUs, untilUs }) => untilUs - fromUs > 5_000_000)).toBe(true);
       const { violations } = checkHistory(history);
@@ -206,7 +222,7 @@ describe('a read-write lock', () => {
     });
 
     it('fails if a writer ignores the readers', async () => {
-      const adapter = { ...readWriteLockIn(types, { ignoresReaders: true }), ...changes };
+      const adapter = { ...readWriteLockIn(types, { ignoresReaders: true }), readEntry };
       expect(await listFailures(adapter)).toEqual(['readers-writers']);
     });
   });
@@ -220,6 +236,23 @@ describe('a read-write lock', () => {
     expect(skipped).toHaveProperty('readers-writers');
     expect(warnings).toContainEqual(expect.stringContaining(warning));
   });
+
+  it.each(['set', 'hash field'] as const)(
+    'gets a readEntry line that finds its readers in a %s',
+    async (readers) => {
+      const adapter = readWriteLockIn({ writer: 'string', readers });
+      const { warnings } = await runSuite(adapter, { seeds: 3 });
+      const { errors, skipped } = await runSuite({ ...adapter, ...pasteLastLine(warnings[0]) }, { seeds: 3 });
+      expect(errors).toEqual({});
+      expect(skipped).not.toHaveProperty('readers-writers');
+    },
+  );
+
+  it("isn't blamed for an unrelated set, even if readReader accepts every key", async () => {
+    const onGrant = "redis.call('SADD', 'seen:' .. string.sub(KEYS[1], 6), ARGV[1])";
+    const adapter = readWriteLockIn({ writer: 'string', readers: 'set' }, { onGrant });
+    expect(await listFailures(adapter)).toEqual([]);
+  });
 });
 
 describe('`progress`', () => {
@@ -229,6 +262,11 @@ describe('`progress`', () => {
   ])('names the error of a lock that stays dead, if its keys are %s', async (_, adapter) => {
     const { errors } = await runSuite(adapter, { seeds: 1 });
     expect(errors.progress?.message).toMatch(/never acquires a lock again.*NOSCRIPT/);
+  });
+
+  it('fails a lock with a long TTL that stays dead', async () => {
+    const adapter = lockIn('string', { bug: 'never reloads its script', fixedTtlMs: 600_000 });
+    expect(await listFailures(adapter, { seeds: 1 })).toEqual(['progress']);
   });
 
   it('passes a circuit breaker that stays open for ten minutes', async () => {
@@ -280,10 +318,28 @@ describe("a lock whose keys the adapter doesn't recognise", () => {
   ])('gets a warning that names its %s, with a readEntry line that works', async (type, adapter) => {
     const { warnings } = await runSuite(withoutReadEntry(adapter), { seeds: 1 });
     expect(warnings).toEqual([expect.stringContaining(`it wrote lock:r1 (${type}).`)]);
-    const pasted = new Function(`return { ${warnings[0]?.split('\n').at(-1)} }`)();
-    const outcome = await runSuite({ ...withoutReadEntry(adapter), ...pasted }, { seeds: 3 });
+    const outcome = await runSuite(
+      { ...withoutReadEntry(adapter), ...pasteLastLine(warnings[0]) },
+      { seeds: 3 },
+    );
     expect(outcome.errors).toEqual({});
     expect(outcome.summary).toContain('passed');
+  });
+
+  it('gets that line even if it rejects short TTLs', async () => {
+    const adapter = withAcquire(withoutReadEntry(lockIn('set')), (lock, request) =>
+      request.ttlMs < 5_000 ? Promise.reject(new RangeError('the TTL is too short')) : lock.acquire(request),
+    );
+    const { warnings } = await runSuite(adapter, { seeds: 1, space: { instances: [1], ttlMs: [5_000] } });
+    expect(warnings[0]).toContain('readEntry: (key');
+  });
+
+  it("is pointed to readEntry if its key doesn't contain the resource", async () => {
+    const adapter = withAcquire(withoutReadEntry(lockIn('set')), (lock, request) =>
+      lock.acquire({ ...request, resource: request.resource.toUpperCase() }),
+    );
+    const { warnings } = await runSuite(adapter, { seeds: 1 });
+    expect(warnings[0]).toMatch(/lock:R1 \(set\).*readEntry/s);
   });
 
   it('gets an annotation on GitHub', async () => {

@@ -24,12 +24,12 @@ interface EntryReaderOptions {
   readonly onError: (error: Error) => void;
 }
 
-/** Returns undefined if the adapter only reads strings. */
+/** Returns undefined without `readEntry`. The watcher then gets readers from ZADD and ZREM, as older replay tokens expect. */
 export function createHolderReader(
   adapter: AdapterMetadata,
   { ttlMs, onError }: EntryReaderOptions,
 ): HolderReader | undefined {
-  if (adapter.readEntry === undefined && adapter.readReader === undefined) return undefined;
+  if (adapter.readEntry === undefined) return undefined;
   const readHolder = (key: string, entry: StoredEntry): EntryHolder | [] => {
     const lock = readEntry(adapter, key, { ...entry, ttlMs });
     if (lock === undefined) return [];
@@ -66,9 +66,6 @@ function readEntry(
       `readEntry must return a number as expiresAtMs for the ${type} ${key}: the Unix time in milliseconds at which the entry expires, or Infinity if only the key expires.`,
     );
   }
-  if (type === 'set') return adapter.readReader?.(key, name);
-  // Without `readEntry`, the watcher gets these readers from ZADD and ZREM, which keeps the runs of older replay tokens.
-  if (type === 'hash' || adapter.readEntry === undefined) return undefined;
-  const reader = adapter.readReader?.(key, name);
+  const reader = type === 'zset' ? adapter.readReader?.(key, name) : undefined;
   return reader && { ...reader, expiresAtMs: Number(value) };
 }

@@ -9,31 +9,43 @@ import { type LockSetup, MIN_PROBE_TTL_MS } from './renewal-probe.ts';
 const RESOURCE = 'r1';
 const MAX_LISTED_KEYS = 5;
 
-/** Lets two clients take the lock without any fault, and describes what they have written. */
+const CONSEQUENCES = {
+  exclusive:
+    "didn't recognise any key as a lock, so `exclusion` and the other guarantees that depend on keys or heartbeats weren't fully checked.",
+  shared:
+    "didn't recognise any reader, so `readers-writers` wasn't fully checked, and `deadline` and `orphans` only checked writers.",
+};
+
+/** Lets two clients take the lock in one mode without any fault, and describes what they have written. */
 export async function describeUnseenKeys(
   setup: LockSetup,
-  { instances, topology = 'single' }: Plan,
+  { instances, topology = 'single', workload: { ttlMs } }: Plan,
+  mode: keyof typeof CONSEQUENCES,
 ): Promise<string> {
+  const { adapter } = setup;
   const writes: WrittenKey[] = [];
-  const workload = { rounds: 4, resources: 1, ttlMs: MIN_PROBE_TTL_MS };
+  const workload = { rounds: 4, resources: 1, ttlMs: Math.max(ttlMs, MIN_PROBE_TTL_MS) };
   const plan = planOf({ instances, topology, clients: 2, workload });
-  await simulate(createRequestAtLevel({ seed: 1, plan, adapter: setup.adapter }, setup), {
-    hasOnlyWriters: true,
+  await simulate(createRequestAtLevel({ seed: 1, plan, adapter }, setup), {
+    readLockFraction: mode === 'shared' ? 1 : 0,
     onKeyWritten: (written) => void writes.push(written),
   });
   const keys = [...new Set(writes.map(({ key, type }) => `${key} (${type})`))];
   const more = keys.length > MAX_LISTED_KEYS ? ', …' : '';
   return [
-    `The adapter for ${setup.adapter.name} didn't recognise any key as a lock, so \`exclusion\` and the other guarantees that depend on keys or heartbeats weren't fully checked.`,
+    `The adapter for ${adapter.name} ${CONSEQUENCES[mode]}`,
     `To lock '${RESOURCE}', it wrote ${keys.slice(0, MAX_LISTED_KEYS).join(', ') || 'no key'}${more}.`,
-    suggestFix(writes.filter(({ key }) => key.includes(RESOURCE))),
+    suggestFix(
+      writes,
+      adapter.readEntry === undefined ? 'add it to the adapter' : 'merge it with your readEntry',
+    ),
   ].join('\n');
 }
 
-function suggestFix(writes: readonly WrittenKey[]): string {
-  const collection = writes.find(({ entries }) => entries.length > 0);
+function suggestFix(writes: readonly WrittenKey[], action: string): string {
+  const collection = writes.find(({ key, entries }) => key.includes(RESOURCE) && entries.length > 0);
   if (collection === undefined)
-    return "readLock must return the resource and holder of a string that is written with SET. The lab can't watch a counter or a list.";
+    return "Return the resource and holder from readLock for a string that is written with SET, or from readEntry for a hash, set or sorted set. The lab can't watch a counter or a list.";
   const line = formatReadEntry(
     collection,
     writes.filter(({ key }) => key === collection.key),
@@ -42,7 +54,7 @@ function suggestFix(writes: readonly WrittenKey[]): string {
     collection.type === 'zset'
       ? ' It takes the score for a deadline. If that is the time of the write, add ttlMs.'
       : '';
-  return `readLock only gets strings. Check this line against your lock, and add it to the adapter.${caveat}\n  ${line}`;
+  return `Check this line against your lock, and ${action}.${caveat}\n  ${line}`;
 }
 
 function formatReadEntry({ key, type }: WrittenKey, writes: readonly WrittenKey[]): string {

@@ -12,6 +12,11 @@ const MIN_FUTILE_CALLS = 5;
 /** A correct lock may reject all calls for this long, as a circuit breaker does. */
 const MAX_RECOVERY_US = 600_000_000;
 
+/** Returns how long a lock may keep rejecting calls after the faults have ended. */
+export function recoveryLimitUs(progressUs: number): number {
+  return Math.max(MAX_RECOVERY_US, progressUs);
+}
+
 /** Yields a violation if, after its last grant, the client keeps failing to get a free lock. */
 export function* findDeadClient(facts: RunFacts, client: string, healedAtUs: number): Iterable<Violation> {
   const calls = facts.calls.filter(
@@ -24,7 +29,7 @@ export function* findDeadClient(facts: RunFacts, client: string, healedAtUs: num
   const [first, last] = [futile[0], futile.at(-1)];
   if (futile.length < MIN_FUTILE_CALLS || first === undefined || last?.outcome === undefined) return;
   const [fromUs, atUs] = [first.requestEvent.at, last.outcome.at];
-  if (last.requestEvent.at - fromUs <= Math.max(MAX_RECOVERY_US, facts.header.promises.progressUs)) return;
+  if (last.requestEvent.at - fromUs <= recoveryLimitUs(facts.header.promises.progressUs)) return;
   const error = 'error' in last.outcome ? ` The last error was "${last.outcome.error}".` : '';
   yield {
     promise: 'progress',
