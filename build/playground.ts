@@ -12,21 +12,28 @@ import { readLicences } from './licence.ts';
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const SOURCE_DIRECTORY = join(ROOT, 'src/script-tools/playground');
 
-/** The page only offers versions of Redis and Valkey, so its linter needs no facts about managed services. */
+/** The page only offers versions of Redis and Valkey, so its linter needs no facts or rules about managed services. */
 const withoutServices: Plugin = {
   name: 'without-services',
-  setup: ({ onLoad }) =>
+  setup({ onLoad }) {
     onLoad({ filter: /portable[\\/]target[\\/]targets\.ts$/ }, () => ({
       contents: 'export const TARGETS = [];',
-    })),
+    }));
+    onLoad({ filter: /analysis[\\/]portability-check\.ts$/ }, () => ({
+      contents: 'export let PortabilityCheck;',
+    }));
+  },
 };
 
-/** The modules behind methods of `Engine` that the page never calls, with their exports. */
+/** The modules behind methods and options of `Engine` that the page never uses, with their exports. */
 const UNUSED_ENGINE_MODULES: Readonly<Record<string, readonly string[]>> = {
-  'direct-connection': ['DirectConnection', 'killedError'],
-  faults: ['Faults'],
-  'listen-option': ['readListenOptions'],
-  'open-option': ['readOpenOptions', 'withoutLoadOptions'],
+  'engine/direct-connection': ['DirectConnection', 'killedError'],
+  'engine/eval-arguments': ['buildEvalArgv', 'optionsOf'],
+  'engine/faults': ['Faults'],
+  'engine/option/listen-option': ['readListenOptions'],
+  'engine/option/open-option': ['readOpenOptions', 'withoutLoadOptions'],
+  'engine/script-options': ['parseScriptLimits', 'readScriptOptions'],
+  'scripting/coverage/script-counter': ['ScriptCounter'],
 };
 
 /** A bundler keeps every method of a class, so it can't drop those modules by itself. */
@@ -34,7 +41,7 @@ const withoutUnusedEngineModules: Plugin = {
   name: 'without-unused-engine-modules',
   setup({ onLoad }) {
     for (const [file, names] of Object.entries(UNUSED_ENGINE_MODULES))
-      onLoad({ filter: new RegExp(`engine[\\\\/](option[\\\\/])?${file}\\.ts$`) }, () => ({
+      onLoad({ filter: new RegExp(`${file.replaceAll('/', '[\\\\/]')}\\.ts$`) }, () => ({
         contents: names.map((name) => `export let ${name};`).join(''),
       }));
   },
