@@ -5,6 +5,7 @@
  */
 
 import { numberKindOf } from '../syntax/computed-number.ts';
+import { constantInitializer } from '../syntax/json.ts';
 import { isSameExpression, textOf } from '../syntax/request.ts';
 import type { BinaryOperation, Call, Expression, If, Name, Statement, Variable } from '../syntax/tree.ts';
 import { calledName } from '../syntax/tree-index.ts';
@@ -115,13 +116,15 @@ export function measuredListOf(e: Expression): Name | undefined {
 
 /**
  * Whether the statement is `if #list then … end`, and its block does nothing for an empty list anyway: it only loops over
- * the list, or tests an element again.
+ * the list, or tests an element or the length again. The length may be in a variable.
  */
 export function isRedundantLengthTest({ clauses, elseBlock }: If): boolean {
   const { condition, block } = clauses[0]!;
-  const list = measuredListOf(withoutParentheses(condition))?.variable;
+  const tested = withoutParentheses(condition);
+  const count = tested.kind === 'name' ? tested.variable : undefined;
+  const list = measuredListOf(constantInitializer(tested) ?? tested)?.variable;
   if (list === undefined || clauses.length > 1 || elseBlock !== undefined) return false;
-  const derived = new Set([list]);
+  const derived = new Set([list, count ?? list]);
   const usesList = (part: unknown): boolean =>
     contains(part, (node) => node.kind === 'name' && derived.has(node.variable as Variable));
   const isHarmless = (statement: Statement): boolean => {

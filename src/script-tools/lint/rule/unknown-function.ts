@@ -3,9 +3,11 @@ import { errorRule } from '../diagnostic/rule.ts';
 import { reportUnverified } from '../diagnostic/unverified.ts';
 import { memberOf, namesIn } from '../sandbox/globals.ts';
 import { adviceForUnknownName } from '../sandbox/replacement.ts';
+import { constantInitializer } from '../syntax/json.ts';
 import { isRequest } from '../syntax/request.ts';
 import { type Expression, spanOf } from '../syntax/tree.ts';
 import { calledName, memberName, type TreeIndex } from '../syntax/tree-index.ts';
+import type { AncestorNode } from '../syntax/walk.ts';
 import type { AnalysisSettings } from '../value/frame.ts';
 
 export const UNKNOWN_FUNCTION = errorRule(
@@ -56,12 +58,14 @@ const PROBING_FUNCTIONS: ReadonlySet<string> = new Set([
 /**
  * Reports a missing member that the script stores, returns or passes on. Reading it raises no error, so a field silently
  * becomes nil. If the script tests for the member anywhere, as in `table.unpack or unpack`, none of its reads is reported.
+ * A script that checks the version of Lua or of the server is assumed to have a fallback.
  */
 export function checkMissingMemberReads(
   reads: ReadonlyMap<Expression, string>,
   tree: TreeIndex,
   settings: AnalysisSettings,
 ): void {
+  if (tree.nodes.some(readsVersion)) return;
   const uses = [...reads].flatMap(([read, path]) => {
     const alias = tree.variableInitializedBy(read);
     const places = alias === undefined ? [read] : tree.usesOf(alias);
@@ -70,7 +74,32 @@ export function checkMissingMemberReads(
   const guarded = new Set(uses.filter(({ use }) => use === 'tested').map(({ path }) => path));
   for (const { read, path, use } of uses)
     if (use === 'passed on' && !guarded.has(path) && !SOMETIMES_PRESENT_MEMBERS.has(path))
-      reportUnknownFunction(path, read, settings);
+      if (!isTestedIndirectly(read, path, tree)) reportUnknownFunction(path, read, settings);
+}
+
+const keyOf = (node: AncestorNode | undefined): string | undefined =>
+  node?.kind === 'index' && node.key.kind === 'string' ? node.key.value : undefined;
+
+const readsVersion = (node: AncestorNode): boolean =>
+  node.kind === 'name'
+    ? node.name === '_VERSION'
+    : /^(?:REDIS|VALKEY)_VERSION|^SERVER_NAME$/.test(keyOf(node) ?? '');
+
+/** Whether the script looks the member up with `rawget`, or stores it in a field that it then tests. */
+function isTestedIndirectly(read: Expression, path: string, tree: TreeIndex): boolean {
+  const parent = tree.parentOf(read);
+  const field =
+    parent?.kind === 'assignment'
+      ? keyOf(parent.targets[parent.values.indexOf(read)])
+      : tree.fieldNameFor(read);
+  tree.budget.spend(tree.nodes.length);
+  return tree.nodes.some((node) => {
+    if (node.kind === 'string')
+      return path.endsWith(`.${node.value}`) && calledName(tree.parentOf(node)) === 'rawget';
+    const isLaterRead =
+      node.kind === 'index' && field !== undefined && keyOf(node) === field && node.at > read.at;
+    return isLaterRead && tree.parentOf(node)?.kind !== 'assignment' && classifyUse(node, tree) === 'tested';
+  });
 }
 
 const isBuiltinName = (e: Expression): boolean =>
@@ -89,7 +118,8 @@ function classifyUse(e: Expression, tree: TreeIndex): 'tested' | 'passed on' | '
       if (parent.operator !== 'and' && parent.operator !== 'or') return comparesWithNil ? 'tested' : 'other';
       if (spanOf(e).start < parent.at) return 'tested';
       // `unpack or table.unpack` picks the one that exists, but `#list > 0 and list or cjson.empty_array` needs the member.
-      const isFallback = parent.operator === 'or' && isBuiltinName(parent.left);
+      const isFallback =
+        parent.operator === 'or' && isBuiltinName(constantInitializer(parent.left) ?? parent.left);
       return isFallback ? 'tested' : classifyUse(parent, tree);
     }
     case 'call':

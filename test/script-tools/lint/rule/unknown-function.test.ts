@@ -13,6 +13,16 @@ it.each([
   ['return { cjson.NULL }', 'cjson.NULL'],
   ['return math.maxinteger', 'math.maxinteger'],
   ["redis.log(redis.LOG_ERROR, 'x')", 'redis.LOG_ERROR'],
+  [
+    'local job = cjson.decode(ARGV[1]) if not job.tags then job.tags = cjson.empty_array end',
+    'cjson.empty_array',
+  ],
+  ['local tags = cjson.decode(ARGV[1]).tags return { tags or cjson.empty_array }', 'cjson.empty_array'],
+  ["if rawget(cjson, 'null') then return { cjson.empty_array } end", 'cjson.empty_array'],
+  [
+    'local job = { tags = cjson.empty_array } if ARGV[1] then job.tags = ARGV end return job',
+    'cjson.empty_array',
+  ],
   ['local expand = table.unpack return expand(ARGV)', 'table.unpack'],
 ])('reports %j once', (source, name) => {
   expect(lint(source)).toMatchObject([{ rule: 'unknown-function', message: expect.stringContaining(name) }]);
@@ -34,4 +44,10 @@ it.each([
   'local function pick(a, b) return a or b end return pick(math.maxinteger, 1)',
   'local unused = table.new return 1',
   'return { redis.SERVER_NAME }',
+  'local lib = { expand = table.unpack } return (lib.expand or unpack)(ARGV)',
+  'local lib = {} lib.expand = table.unpack if not lib.expand then lib.expand = unpack end',
+  'local expand = unpack return { expand = expand or table.unpack }',
+  "if rawget(cjson, 'empty_array') then return { cjson.empty_array } end",
+  'if redis.REDIS_VERSION_NUM >= 0x090000 then return { cjson.empty_array } end',
+  "if _VERSION ~= 'Lua 5.1' then return math.maxinteger end",
 ])('accepts %j', (source) => expect(lint(source)).toEqual([]));
