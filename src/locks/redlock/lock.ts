@@ -211,7 +211,7 @@ export class Lock {
 
   /** @internal */
   [LOCK_VIEW](): LockView {
-    return viewHeldLock(this.#heldLock);
+    return { ...viewHeldLock(this.#heldLock), handle: this };
   }
 
   /** Doesn't make the caller wait, because that work may never stop, or may itself be waiting for the caller. */

@@ -7,11 +7,22 @@ import type { HeldLock } from './held-lock.ts';
 /** The key of the method that returns a lock's view. It is global, because the lock may come from another copy of this package. */
 export const LOCK_VIEW: unique symbol = Symbol.for('tidelock.lockView');
 
+/** One call's `Lock`. A reentrant lock has a handle for the outer call, and one for each nested call. */
+export interface LockHandle {
+  /** The same object for all handles of a lock. */
+  readonly held: object;
+  readonly isNested: boolean;
+  /** False once this handle has been released, even if the outer call still holds the lock. */
+  readonly isHeld: boolean;
+}
+
 export interface LockView {
   readonly kind: 'exclusive' | 'shared' | 'permit';
   /** Sorted, and without duplicates. */
   readonly resources: readonly string[];
   readonly value: string;
+  /** Missing before 0.14, and for the drop-in, which isn't reentrant. */
+  readonly handle?: LockHandle;
   /** Whether the lock is held, according to this process's clocks. */
   isHeld(): boolean;
   /** Whether the lock's signal has aborted. Missing for a lock of 0.12, and for one that the drop-in has rebuilt. */

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { warnOnce } from '../../../../base/input/warning.ts';
 import type { World } from '../../../../base/world.ts';
+import type { LockHandle } from '../../hold/lock-view.ts';
 import { isSimulation } from '../../scheduling/async-context.ts';
 import { isKnownLost } from '../diagnosis.ts';
 import type { StoredMark } from './dialect.ts';
@@ -28,6 +29,11 @@ export class MarkWriter<Tx> {
   readonly #table: MarkTable<Tx>;
   readonly #pending: PendingStatements;
   readonly #world: World;
+  /** For each lock, the marks of the outermost call that has entered with it. */
+  readonly #outerMarks = new WeakMap<
+    object,
+    { readonly handle: LockHandle; readonly marks: readonly Mark[] }
+  >();
 
   constructor(table: MarkTable<Tx>, pending: PendingStatements, world: World) {
     this.#table = table;
@@ -35,7 +41,7 @@ export class MarkWriter<Tx> {
     this.#world = world;
   }
 
-  /** @throws StaleToken if the holder has lost its lock */
+  /** @throws StaleToken if the holder has lost its lock, or is a nested call whose caller has lost its entry */
   async write(holder: Holder): Promise<readonly MarkBatch[]> {
     const { resources } = holder;
     // The race explorer's replay codes contain one step for each name.
@@ -45,7 +51,24 @@ export class MarkWriter<Tx> {
       batches.push(await this.#writeBatch(holder, batch));
     // A later holder's mark may have been pruned.
     if (!holder.isHeld()) throw createStaleToken(holder, resources.join(', '), 'you no longer hold the lock');
+    this.#assertSameEntry(holder, batches.flat());
     return batches;
+  }
+
+  /**
+   * A nested reentrant call may write what its caller has read, so it must find its caller's entry. A new entry would let it
+   * overwrite the work of a holder on another master, which Redis doesn't know about.
+   */
+  #assertSameEntry(holder: Holder, marks: readonly Mark[]): void {
+    const { handle } = holder;
+    if (handle === undefined) return;
+    const outer = this.#outerMarks.get(handle.held);
+    if (!handle.isNested || outer === undefined || outer.handle === handle || !outer.handle.isHeld) {
+      this.#outerMarks.set(handle.held, { handle, marks });
+      return;
+    }
+    const changed = marks.find(({ entry }, at) => entry !== outer.marks[at]?.entry);
+    if (changed !== undefined) throw createStaleToken(holder, changed.resource);
   }
 
   /** A holder that enters again finds its own entry and keeps it, so that a reentrant call doesn't shut out its caller. */

@@ -138,7 +138,8 @@ export class TransactionFence<Tx, TxOptions = never> {
    * Shuts out all earlier holders of the lock. Call it before your first read, outside any transaction. If an earlier holder's
    * transaction is still open, it waits until that ends or `lock.signal` aborts. {@link TransactionFence.using} calls it for you.
    *
-   * @throws {@link StaleToken} if you no longer hold the lock, or its signal aborts while the database keeps you waiting.
+   * @throws {@link StaleToken} if you no longer hold the lock, or its signal aborts while the database keeps you waiting. In a
+   * nested reentrant call, also if another holder has entered since the outer call did.
    * @throws {@link LockUnavailable} if the table has a larger token, and Redis can't be asked whether you still hold the lock.
    * @throws TypeError for a permit or a read lock, and if `query` or `transaction` doesn't work as required.
    * @throws RangeError inside a MySQL transaction, or inside a transaction of this fence for the same name.

@@ -222,6 +222,50 @@ describe('the outcome of fence.using', () => {
     },
   );
 
+  describe.each([
+    ['smaller', 1],
+    ['larger', Number.MAX_SAFE_INTEGER],
+  ])('after a holder on another master has entered with a %s token', (_, token) => {
+    const enterElsewhere = ({ select }: Service) =>
+      select(`UPDATE tidelock_fences SET token = ${token}, entry = 'foreign'`);
+
+    it.each<[string, (service: Service) => Promise<unknown>]>([
+      [
+        'fence.using',
+        ({ fence, locks, write }) =>
+          fence.using(locks, 'a', { reentrant: true, retries: 1 }, (inner) => inner.transaction(write)),
+      ],
+      [
+        'fence.enter',
+        ({ fence, locks, write }) =>
+          locks.using('a', { reentrant: true }, async (lock) => (await fence.enter(lock)).transaction(write)),
+      ],
+    ])("rejects a nested %s, which could write its caller's stale reads", async (_, nest) => {
+      captureWarnings('TIDELOCK_FENCE');
+      const service = createService();
+      const result = await service.call({ reentrant: true }, async () => {
+        await enterElsewhere(service);
+        await nest(service);
+      });
+      expect(result).toMatchObject({ value: expect.any(StaleToken), writes: 0 });
+    });
+
+    it("lets a nested call start over if its caller hasn't entered", async () => {
+      captureWarnings('TIDELOCK_FENCE');
+      const service = createService();
+      const { fence, locks, select, settle, write } = service;
+      let runs = 0;
+      const nest = () =>
+        fence.using(locks, 'a', { reentrant: true, retries: 1 }, async (entry) => {
+          if (++runs === 1) await enterElsewhere(service);
+          await entry.transaction(write);
+          return runs;
+        });
+      expect((await settle(locks.using('a', { reentrant: true }, nest))).value).toBe(2);
+      expect(await select('SELECT * FROM ledger')).toHaveLength(1);
+    });
+  });
+
   it('gives no new lock to a nested call of a callback that has outlasted maxHoldMs', async () => {
     const { call, locks, pause } = createService();
     let nested: unknown;

@@ -6,6 +6,7 @@ import { type Design, FenceModel, type Scenario, type Verdict } from './model.ts
 const DESIGN: Design = {
   entry: 'database',
   keepsEntry: true,
+  nestsInSameEntry: true,
   admits: 'larger',
   replaces: 'seen or smaller',
   asksRedis: true,
@@ -48,6 +49,7 @@ it.each<[string, Verdict, Partial<Design>, Scenario]>([
   ['not asking Redis', 'rejects the holder', { asksRedis: false }, ONE_REDIS],
   ['ignoring tokens', 'rejects the holder', { admits: 'any' }, ONE_REDIS],
   ['a new entry on every enter', 'rejects the holder', { keepsEntry: false }, { ...ONE_REDIS, nests: true }],
+  ['a new entry for a nested call', 'unsafe', { nestsInSameEntry: false }, { ...twoServers(1), nests: true }],
   ["the client's random entry", 'unsafe', { entry: 'client' }, { ...ONE_REDIS, prunes: true, resends: true }],
   ["the lock's value as the entry", 'unsafe', { entry: 'lock' }, { ...ONE_REDIS, prunes: true, nests: true }],
   ['accepting a missing row', 'unsafe', { check: 'equal or missing' }, { ...ONE_REDIS, prunes: true }],

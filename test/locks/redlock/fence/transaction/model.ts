@@ -12,6 +12,8 @@ export interface Design {
   readonly entry: 'database' | 'client' | 'lock' | 'token';
   /** Whether a holder that enters again keeps its entry. */
   readonly keepsEntry: boolean;
+  /** Whether a nested section is rejected unless it finds the outer one's entry. */
+  readonly nestsInSameEntry: boolean;
   /** The tokens that may replace a stored one. */
   readonly admits: 'larger' | 'larger or equal' | 'any';
   /** The marks that a holder may replace once Redis has confirmed its lock. */
@@ -32,8 +34,8 @@ export interface Scenario {
 }
 
 /**
- * A history is unsafe if a holder commits although another has committed since its read. Rejecting the current holder only counts
- * with one Redis, distinct tokens and no pruning.
+ * A history is unsafe if a holder commits although another has committed since its read, or since that of its outer section.
+ * Rejecting the current holder only counts with one Redis, distinct tokens and no pruning.
  */
 export type Verdict = 'correct' | 'rejects the holder' | 'unsafe';
 
@@ -140,7 +142,7 @@ export class FenceModel {
         Object.assign(next.holders[id]!, changes);
     const only = (isPossible: boolean, move: Move) => (isPossible ? [move] : []);
     const reject: Move = (next) => this.#reject(next, id);
-    const { next: step, seen } = state.holders[id]!;
+    const { next: step, seen, outerEntry } = state.holders[id]!;
     switch (step) {
       case 'acquire':
         return only(
@@ -153,7 +155,11 @@ export class FenceModel {
           ...only(isRowFree && state.mayResend, (next) => this.#enter(next, id, true)),
         ];
       case 'select':
-        if (state.row?.holder === id) return [update({ next: 'read', entry: state.row.entry, seen: NONE })];
+        if (state.row?.holder === id) {
+          const { entry } = state.row;
+          const isRefused = this.#design.nestsInSameEntry && outerEntry !== NONE && entry !== outerEntry;
+          return [isRefused ? reject : update({ next: 'read', entry, seen: NONE })];
+        }
         if (this.#design.replaces === 'none' || seen !== NONE) return [reject];
         return [update({ next: 'confirm', seen: state.row?.entry ?? MISSING_ROW })];
       case 'confirm':
@@ -240,7 +246,8 @@ export class FenceModel {
   }
 
   #commit(state: State, id: number): void {
-    if (state.holders[id]?.read === 'outdated') this.#verdict = 'unsafe';
+    const { read, outerRead } = state.holders[id]!;
+    if (read === 'outdated' || outerRead === 'outdated') this.#verdict = 'unsafe';
     for (const other of state.holders.toSpliced(id, 1)) {
       if (other.read === 'fresh') other.read = 'outdated';
       if (other.outerRead === 'fresh') other.outerRead = 'outdated';
