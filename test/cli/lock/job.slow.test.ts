@@ -76,9 +76,14 @@ function stateOf(pid: number): string {
 const isAlive = (pid: number) => !['gone', 'Z', 'X'].includes(stateOf(pid));
 
 const childrenOf = (pid: number) =>
-  readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').map(Number);
+  readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g)?.map(Number) ?? [];
 const runs = (program: string) => (pid: number) =>
   readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')[0] === program;
+/** Returns the shell of the signal witness, once it has started its `cat`. */
+const findWitness = (main: number) =>
+  childrenOf(main)
+    .filter(runs('/bin/sh'))
+    .find((shell) => childrenOf(shell).some(runs('cat')));
 const hasPendingSignal = (pid: number) => !/^ShdPnd:\s0+$/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
 
 /** Stops the clock in the lock's last millisecond until the command is dead, and then lets the lock expire. */
@@ -145,19 +150,30 @@ describe.runIf(process.platform === 'linux')('tidelock lock', () => {
     const running = startLock('stop', script);
     await pidOf(running);
     const main = Number(running.process.pid);
-    await until('the witness to start', () => childrenOf(main).some(runs('cat')));
+    await until('the witness to start', () => findWitness(main) !== undefined);
+    const witness = Number(findWitness(main));
     // tidelock is frozen meanwhile, so that a slow machine can't spread the signals out.
-    const others = selectOthers(childrenOf(main));
+    const others = selectOthers([...childrenOf(main), ...childrenOf(witness)]);
     process.kill(main, 'SIGSTOP');
     for (const pid of [main, ...others]) process.kill(pid, 'SIGTERM');
     if (others.length > 1) await running.waitForOutput(/term/);
-    await until('the witness to die', () => !others.slice(2).some(isAlive));
+    await until('the witness to die', () => !others.includes(witness) || !isAlive(witness));
     process.kill(main, 'SIGCONT');
     await running.waitForOutput(/term/);
     // tidelock forwards signals in order, so a second SIGTERM would come before this one.
     await until('tidelock to take its signal', () => !hasPendingSignal(main));
     process.kill(main, 'SIGHUP');
     expect((await running.waitForExit()).stdout.match(/term|hup/g)).toEqual(['term', 'hup']);
+  });
+
+  it("forwards SIGTERM to the command's children if it is only sent to tidelock and its own, as with pkill -P", async () => {
+    const running = startLock('children', 'sleep 300 & echo pid $!.; wait');
+    const pid = await pidOf(running);
+    const main = Number(running.process.pid);
+    await until('the witness to start', () => findWitness(main) !== undefined);
+    for (const each of [main, ...childrenOf(main)]) process.kill(each, 'SIGTERM');
+    await until("the command's child to exit", () => !isAlive(pid));
+    expect(await running.waitForExit()).toMatchObject({ code: 143 });
   });
 
   it('kills the command and exits with code 70 if its watchdog child process is killed', async () => {

@@ -3,11 +3,14 @@
  * that gets SIGTERM twice often dies in the middle of its cleanup.
  *
  * A signal doesn't say who else has received it, so an idle `cat` serves as a witness. It has its own session, and unlike the
- * watchdog it isn't a Node process, so neither a signal to our process group nor `pkill node` reaches it. In any doubt, the
- * signal is forwarded.
+ * watchdog it is neither a Node process nor our direct child. So a signal to our process group, `pkill node` and `pkill -P` don't
+ * reach it, just as they miss part of the job. In any doubt, the signal is forwarded.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { constants } from 'node:os';
 
+/** The shell survives the signals, and exits with 128 plus the number of the one that has killed `cat`. */
+const WITNESS_SCRIPT = 'trap : HUP INT QUIT TERM; cat; exit $?';
 /** The longest time between tidelock's signal and the witness's death for both to count as one stop. */
 const SAME_STOP_MS = 200;
 
@@ -15,7 +18,7 @@ export class SignalWitness {
   /** Its standard input closes when this process exits, so it can't be left behind. */
   readonly #child: ChildProcess | undefined =
     process.platform === 'linux'
-      ? spawn('cat', [], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
+      ? spawn('/bin/sh', ['-c', WITNESS_SCRIPT], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
       : undefined;
   readonly #timers = new Set<NodeJS.Timeout>();
   #diedAtMs = Number.NEGATIVE_INFINITY;
@@ -38,7 +41,8 @@ export class SignalWitness {
     const earliestAtMs = performance.now() - SAME_STOP_MS;
     const decide = () => {
       if (!this.#timers.delete(timer)) return;
-      const hasReachedUnit = child.signalCode === signal && this.#diedAtMs >= earliestAtMs;
+      const hasReachedUnit =
+        child.exitCode === 128 + constants.signals[signal] && this.#diedAtMs >= earliestAtMs;
       // One death only accounts for one signal.
       if (hasReachedUnit) this.#diedAtMs = Number.NEGATIVE_INFINITY;
       callback(hasReachedUnit);
@@ -52,6 +56,7 @@ export class SignalWitness {
   close(): void {
     for (const timer of this.#timers) clearTimeout(timer);
     this.#timers.clear();
-    this.#child?.kill('SIGKILL');
+    this.#child?.stdin?.destroy();
+    this.#child?.unref();
   }
 }
