@@ -16,8 +16,8 @@ const TIMEOUT_MARGIN_MS = 700;
 const TYPICAL_TEST_TIMEOUT_MS = 5_000;
 /** The fraction of its test's timeout that a search may use for the schedules without which it would fail. */
 const ESSENTIAL_TIMEOUT_FRACTION = 0.9;
-/** Confirming a failure and preparing its report take about this many schedules. */
-const REPORT_SCHEDULES = 6;
+/** Confirming a failure and preparing its report take up to about this many schedules. */
+const REPORT_SCHEDULES = 10;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
 interface Limits {
