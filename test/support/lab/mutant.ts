@@ -108,12 +108,18 @@ export const MUTANTS: readonly Mutant[] = [
     },
   },
   {
-    name: 'the floor of old counters',
+    name: 'the lower bound for old counters',
     knownSeed: 99,
     needsManySeeds: true,
     disabledSafeguards: {
       without: {
-        scripts: editScripts(['tonumber(kept[2]), tonumber(kept[3]) or 0', 'tonumber(kept[2]), 0']),
+        // Either `floor` or `high` keeps a new token above a counter that a snapshot has brought back.
+        scripts: editScripts(
+          ['tonumber(kept[2]), tonumber(kept[3]) or 0', 'tonumber(kept[2]), 0'],
+          ['token <= high or ', ''],
+          ['math.max(high, last, floor)', 'last'],
+          ['math.max(least - 1, high)', 'least - 1'],
+        ),
       },
     },
     violatedGuarantees: ['tokens'],
