@@ -82,6 +82,6 @@ export function describeGap(gap: Gap, placeOf: (line: number) => string): string
     case 'unreached-search':
       return `No test reaches ${gap.search} at ${placeOf(gap.line)}, which is in a loop that grows, and may be quadratic. Add a test that does.`;
     case 'short-loop':
-      return `Larger data didn't make the loop at ${placeOf(gap.line)} run longer. Check what limits it, or add a test in which it repeats.`;
+      return `Larger data didn't make the loop at ${placeOf(gap.line)} run longer. It may depend on a stored number, an argument or the time, or on members that your tests lack. Check what limits it, or add a test in which it repeats.`;
   }
 }

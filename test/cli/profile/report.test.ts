@@ -88,3 +88,9 @@ it.each<[title: string, source: string, linesRun: number[], place: string | unde
   );
   expect(/no call reached the loops? at (.*), so/.exec(report)?.[1]).toBe(place);
 });
+
+it("the note for a loop that didn't grow names the likely causes and the fix", () => {
+  expect(formatProfile([{ ...COST, gaps: [{ kind: 'short-loop', line: 2 }] }], 20)).toMatch(
+    /growth unknown\. .* the loop at lua\/read\.lua:3 .* a stored number, an argument or the time.* add a test/,
+  );
+});
