@@ -78,10 +78,12 @@ function variablesIn(source: string): readonly string[] {
 it('lists exactly the environment variables that the source code uses', () => {
   const sources = filesBelow(join(ROOT, 'src'), /\.(ts|cjs)$/).map((path) => readProjectFile(path));
   const used = new Set(sources.flatMap(variablesIn).filter((name) => !NOT_VARIABLES.has(name)));
+  const pages = ['docs/reference/environment.md', 'src/cli/README.md'];
   const listed = new Set(
-    readProjectFile('docs/reference/environment.md').match(
-      /(?<=`)(?:[A-Z]+(?:_[A-Z]+)+|VITEST|CI|PATH|PATHEXT)(?=`)/g,
+    pages.flatMap(
+      (page) =>
+        readProjectFile(page).match(/(?<=`)(?:[A-Z]+(?:_[A-Z]+)+|VITEST|CI|PATH|PATHEXT)(?=`)/g) ?? [],
     ),
   );
-  expect([...listed].toSorted(), 'docs/reference/environment.md').toEqual([...used].toSorted());
+  expect([...listed].toSorted(), pages.join(' and ')).toEqual([...used].toSorted());
 });
