@@ -38,7 +38,9 @@ const CODE_READMES = [
   'examples/README.md',
   'src/README.md',
   'lua/locks/README.md',
+  'src/cli/README.md',
   'src/locks/README.md',
+  'src/script-tools/README.md',
   'test/locks/model/README.md',
 ];
 
