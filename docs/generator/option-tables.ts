@@ -6,11 +6,12 @@ export type Row = readonly string[];
 
 /** Repeating a few short rows is easier on the reader than a link. Shared rows become a link once they reach either limit. */
 const MIN_LINKED_ROWS = 5;
-const MIN_LINKED_CHARACTERS = 350;
+const MIN_LINKED_CHARACTERS = 200;
 
 const descriptionOf = (row: Row): string => row.at(-1) ?? '';
 
-const keyOf = (row: Row): string => JSON.stringify(row);
+/** A property is the same row in a type where it is optional. */
+const keyOf = ([name = '', ...cells]: Row): string => JSON.stringify([name.replace('?', ''), ...cells]);
 
 /** Required options stay in every table, and so do rows that have no description to link to. */
 const isLinkable = (row: Row): boolean => descriptionOf(row) !== '' && !row.includes('Required');

@@ -11,7 +11,8 @@ export interface ApiPage {
   readonly main: readonly string[];
   /**
    * The types that users rarely write or read, separated by white space. The page only gives their first
-   * sentence, so don't list a type whose description states a limit.
+   * sentence, and omits the unexported types that only they use. Don't list options, an interface that users
+   * implement, an error, a lock event or a fence, or a type whose description is the only one to state a limit.
    */
   readonly minorTypes?: string;
   /** Whether the introduction already describes the exported variables, so that only classes and types are listed. */
@@ -68,7 +69,7 @@ export const API_PAGES: readonly ApiPage[] = [
       '[guide to locks](../locks/locks.md).',
     modules: ['redlock'],
     minorTypes: `
-      Attributes BunClient GlideClient LockProvider LockSpan NodeRedisClient OpenTelemetryApi TelemetryMeter
+      BunClient EmbeddedEngine GlideClient LockProvider LockSpan NodeRedisClient OpenTelemetryApi TelemetryMeter
       TelemetrySpan TelemetryTracer TelemetryValue TypedScript Uninferred Unsubscribe UpstashClient
     `,
     main: ['Redlock', 'LockOptions', 'RedlockOptions', 'Lock', 'LockUnavailable', 'LockLost'],
@@ -102,16 +103,15 @@ export const API_PAGES: readonly ApiPage[] = [
       '[guide to the lab](../test-tools/lab.md).',
     modules: ['lab'],
     minorTypes: `
-      AssumptionBreach AssumptionName CallEvent CallFields CheckedRun CheckedViolation ClientDoor ClientFields
-      CompletePlan CompleteReplay ExploreFinding Failure FastCheckApi Finding GuaranteeResult GuaranteeTally
-      History HoldEvent InstanceEvent InstanceFields JudgedRun JudgedViolation KeyFields KnownLibrary LabEvent
-      LibraryTally LinkEvent LinkFields LockFields MisbehaviourEvent OutcomeEvent PhaseEvent PortContext
-      PortDoor ProcessEvent Progress PromiseName PromiseResult PromiseTally Replay ReplayCommand RunHeader
-      Safeguards ShrinkResult SplitByKind StillFails StoryLine TestRunner Timestamped
+      AssumptionName CheckedRun CheckedViolation ClientDoor CompletePlan CompleteReplay EnginePool
+      ExploreFinding FastCheckApi Finding GuaranteeResult GuaranteeTally History JudgedRun JudgedViolation
+      KnownLibrary LabEvent LibraryTally PortContext PortDoor Progress PromiseName PromiseResult PromiseTally
+      Replay ReplayCommand RunHeader Safeguards ShrinkResult StillFails StoryLine Tally TestRunner
     `,
     main: [
       'lockSafetySuite',
       'SuiteOptions',
+      'SpaceChanges',
       'ClientAdapter',
       'BasicLock',
       'PortAdapter',
@@ -141,7 +141,7 @@ export const API_PAGES: readonly ApiPage[] = [
       '[guide to typed scripts](../script-tools/typed-scripts.md).',
     modules: ['scripts', 'bundler', 'webpack-loader', 'lua-loader'],
     minorTypes: `
-      BufferReply EsbuildPlugin FilePart GlideBatch RollupPlugin ScriptPipeline
+      BufferReply EsbuildPlugin FilePart RollupPlugin ScriptPipeline
     `,
     main: [
       'defineScript',

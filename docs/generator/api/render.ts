@@ -105,11 +105,12 @@ function outline(
     if (found === undefined) throw new Error(`${page.file} starts with ${name}, which doesn't exist`);
     return found;
   });
-  const others = withSupportingTypes([...main, ...exported])
+  const minorNames: readonly string[] = page.minorTypes?.match(/\w+/g) ?? [];
+  const others = withSupportingTypes([...main, ...exported], minorNames)
     .filter((each) => !main.includes(each) && !isTypeOfConstant(each, exported))
     .filter((each) => !(isUnexported(each) && described.has(each)))
     .toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
-  const minor = findMinorTypes(page, others);
+  const minor = findMinorTypes(page.file, minorNames, others);
   const printedMethods = new Map<string, DeclarationReflection>();
   const mainSections = main.flatMap((each) => sectionsOf(each, 2, printedMethods));
   const groupOf = (each: DeclarationReflection) => Object.keys(GROUPS).find((name) => GROUPS[name]?.(each));
@@ -131,10 +132,10 @@ function outline(
 
 /** A type without a description stays in its group, because only its definition says what it is. */
 function findMinorTypes(
-  { file, minorTypes = '' }: ApiPage,
+  file: string,
+  names: readonly string[],
   declarations: readonly DeclarationReflection[],
 ): readonly DeclarationReflection[] {
-  const names: readonly string[] = minorTypes.match(/\w+/g) ?? [];
   const unknown = names.filter((name) => !declarations.some((each) => each.name === name));
   if (unknown.length > 0)
     throw new Error(`${file} has no type ${unknown.join(', ')}. Remove it from minorTypes in page.ts`);
@@ -152,12 +153,16 @@ function isTypeOfConstant(type: DeclarationReflection, exported: readonly Declar
 }
 
 /** Adds the types that a reader meets in these declarations, although the entry point doesn't export them. */
-function withSupportingTypes(declarations: readonly DeclarationReflection[]): DeclarationReflection[] {
+function withSupportingTypes(
+  declarations: readonly DeclarationReflection[],
+  minorNames: readonly string[],
+): DeclarationReflection[] {
   const all = new Set(declarations);
   for (const declaration of all) {
     // Unexported interfaces can lead far into the internals, so their members aren't followed.
     const isFollowed = declarations.includes(declaration) || declaration.kindOf(ReflectionKind.TypeAlias);
-    if (!isFollowed) continue;
+    // A minor type's members aren't shown, so the reader doesn't meet their types.
+    if (!isFollowed || minorNames.includes(declaration.name)) continue;
     for (const each of mentionedBy([declaration, ...shownMembersOf(declaration)].flatMap(typesIn)))
       if (isUnexported(each) && each.kindOf(ReflectionKind.TypeAlias | ReflectionKind.Interface))
         all.add(each);
