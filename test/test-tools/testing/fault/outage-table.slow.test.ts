@@ -233,8 +233,9 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
 function readRows() {
   const page = readFileSync(new URL('../../../../docs/test-tools/outages.md', import.meta.url), 'utf8');
   const listCode = (cell = '') => [...cell.matchAll(/`(.+?)`/g)].map(([, code]) => code!);
-  return page
-    .slice(0, page.indexOf('\n## '))
+  const section = page.split(/^## /m).find((text) => text.startsWith('Reproduce an error from production'));
+  if (section === undefined) throw new Error('outages.md no longer has the section with the tables');
+  return section
     .split(/\r?\n/)
     .filter((line) => line.startsWith('| ') && !line.startsWith('| What you saw'))
     .map((line) => {
