@@ -9,6 +9,7 @@ import type { SerialIds } from '../database/row-changes.ts';
 import { groupBy, subtract } from '../runtime/multiset.ts';
 import { type IdToken, listTokenItems, replaceIdTokens, type TokenItem, WHOLE_RESULT } from './id-tokens.ts';
 import { colourLabels, type Item, matchLabels, type Pair } from './label-matching.ts';
+import { listNewIds, type NewestIds } from './newest-ids.ts';
 import type { Outcome } from './outcome.ts';
 
 /** Tables whose sequences advance together fit the same numbers. At most this many combinations of them are tried. */
@@ -29,8 +30,16 @@ interface Occurrence extends Required<IdToken> {
   readonly place: string;
 }
 
-/** @param findGroup returns the same number for callers that may swap their results */
-export function renameIds(source: Outcome, target: Outcome, findGroup = (caller: number) => caller): Outcome {
+/**
+ * @param findGroup returns the same number for callers that may swap their results
+ * @param newestIds knows where the order of IDs matters
+ */
+export function renameIds(
+  source: Outcome,
+  target: Outcome,
+  findGroup = (caller: number) => caller,
+  newestIds?: NewestIds,
+): Outcome {
   if (!source.hasRandomIds && source.serialIds.labelsByTable.size === 0) return source;
   const toSide = (outcome: Outcome) => ({
     serialIds: outcome.serialIds,
@@ -38,7 +47,16 @@ export function renameIds(source: Outcome, target: Outcome, findGroup = (caller:
   });
   const sides = [toSide(source), toSide(target)] as const;
   if (sides[0].items.length === 0) return source;
-  const { reading, mapping } = findRenaming(sides);
+  const { reading, mapping, isExact } = findRenaming(sides);
+  // After an exact match, this can only add a difference.
+  const newestIdByPosition = new Map(
+    [...(isExact ? reading : [])]
+      .filter(
+        ([position, table]) =>
+          listNewIds(source, table).length > 1 && newestIds?.areAlwaysAt(position, table),
+      )
+      .map(([position, table]) => [position, listNewIds(target, table).at(-1)]),
+  );
   const idsByLabel = new Map(
     [...new Set(reading.values())].flatMap((table) =>
       [...(target.serialIds.labelsByTable.get(table) ?? [])].map(([id, label]) => [label, id] as const),
@@ -47,7 +65,9 @@ export function renameIds(source: Outcome, target: Outcome, findGroup = (caller:
   return replaceIdTokens(source, (token) => {
     const label = readToken(source.serialIds, token, reading.get(token.position ?? ''));
     const renamed = mapping.get(label) ?? label;
-    return token.position === undefined ? renamed : (idsByLabel.get(renamed) ?? renamed);
+    if (token.position === undefined) return renamed;
+    const newestId = isRenamable(label) ? newestIdByPosition.get(token.position) : undefined;
+    return newestId ?? idsByLabel.get(renamed) ?? renamed;
   });
 }
 
@@ -58,8 +78,8 @@ function findRenaming(sides: Pair<Side>) {
     attempts.push({ reading, items, ...matchLabels(items) });
     if (attempts.at(-1)?.isExact) break;
   }
-  const { reading, items, mapping } = attempts.find(({ isExact }) => isExact) ?? attempts[0]!;
-  return { reading, mapping: completeMapping(mapping, items) };
+  const { reading, items, mapping, isExact } = attempts.find((each) => each.isExact) ?? attempts[0]!;
+  return { reading, isExact, mapping: completeMapping(mapping, items) };
 }
 
 /** Pairs up the remaining labels too, so that a report doesn't blame an ID for a row that differs in another column. */

@@ -13,6 +13,7 @@ import { isFault } from '../schedule/move.ts';
 import { compareEffects, type Difference, hasTtl } from './difference.ts';
 import { removePossibleMarks } from './fencing-tokens.ts';
 import { renameIds } from './id-renaming.ts';
+import { NewestIds } from './newest-ids.ts';
 import { maskJobIds, type Outcome } from './outcome.ts';
 import { maskDelayedTimestamps } from './timestamps.ts';
 
@@ -49,6 +50,7 @@ export function isHttpHeaderPartOfResult(header: string): boolean {
 
 export class SerialOutcomes {
   readonly #outcomes: Outcome[] = [];
+  readonly #newestIds = new NewestIds(this.#outcomes);
   readonly #interchangeableCallers: readonly (readonly number[])[];
   readonly #isCacheKey: ((key: string) => boolean) | undefined;
 
@@ -106,7 +108,8 @@ export class SerialOutcomes {
     return matches.sort(
       (a, b) =>
         countCalls(b.serialOutcome) - countCalls(a.serialOutcome) ||
-        a.differences.length - b.differences.length,
+        a.differences.length - b.differences.length ||
+        countDifferentRows(a) - countDifferentRows(b),
     )[0];
   }
 
@@ -162,7 +165,7 @@ export class SerialOutcomes {
     const [own, model] = maskDelayedTimestamps(actual, serial);
     const findGroup = (caller: number) =>
       this.#interchangeableCallers.findIndex((each) => each.includes(caller));
-    return [own, renameIds(model, own, findGroup)];
+    return [own, renameIds(model, own, findGroup, this.#newestIds)];
   }
 
   #compare(own: Outcome, serial: Outcome): SerialMatch | undefined {
@@ -316,6 +319,10 @@ function compareResultDetails(
 /** Whether time has passed in either execution, so that a header or a message may differ only by a time. */
 function hasTimePassed(...outcomes: readonly Outcome[]): boolean {
   return outcomes.some(({ clockTimesMs }) => clockTimesMs.length > 1);
+}
+
+function countDifferentRows({ differences }: SerialMatch): number {
+  return differences.reduce((sum, each) => sum + (each.kind === 'rows' ? each.actual.length : 0), 0);
 }
 
 function countCalls({ results }: Outcome): number {

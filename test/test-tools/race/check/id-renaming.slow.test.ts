@@ -14,7 +14,7 @@ afterAll(() => db.close());
 beforeEach(() =>
   db.exec(`
     DROP TABLE IF EXISTS shops, orders, items, notes;
-    CREATE TABLE shops (id serial PRIMARY KEY);
+    CREATE TABLE shops (id serial PRIMARY KEY, last_order_id int);
     CREATE TABLE orders (id serial PRIMARY KEY, shop int REFERENCES shops, owner text);
     CREATE TABLE items (id serial PRIMARY KEY, parent int REFERENCES orders, owner text);
     CREATE TABLE notes (order_id int, owner text)`),
@@ -86,6 +86,18 @@ describe.each<readonly [string, Partial<ExploreOptions>]>([
         return { id: guess === 1 ? id : guess, isFirst: guess === 1 };
       },
     ],
+    ['a cursor that moves backwards', async (user, redis) => redis.set('last_id', `${await addOrder(user)}`)],
+    [
+      "a column that should contain the newest row's ID",
+      async (user) => void (await ask(`UPDATE shops SET last_order_id = ${await addOrder(user)}`)),
+    ],
+    [
+      'a stale count that looks like a path',
+      async (_, redis) => {
+        await addOrder('shop');
+        await redis.set('badge', `unread:${await ask('SELECT count(*)::int AS id FROM orders')}`);
+      },
+    ],
     [
       'a count that equals the ID of a row',
       async () => {
@@ -96,6 +108,21 @@ describe.each<readonly [string, Partial<ExploreOptions>]>([
     ],
   ])('finds %s', async (_, call) => {
     await expect(search(call)).rejects.toThrow(/^Race condition/);
+  });
+
+  it('passes a cursor that only moves forwards', async () => {
+    const advance: Call = async () =>
+      void (await ask(`UPDATE shops SET last_order_id = greatest(last_order_id, ${await addOrder('shop')})`));
+    expect(await search(advance)).toMatchObject({ isComplete: true });
+  });
+
+  it("passes the ID of whichever caller comes second, although it isn't always the newest", async () => {
+    const book = async (redis: Redis) => {
+      const id = await addOrder('shop');
+      if (!(await redis.setnx('seat', 'taken'))) await redis.hset('waiting', 'orderId', `${id}`);
+    };
+    const { isComplete } = await explore({ ...options, faults: [], setup, clients: [book, book] });
+    expect(isComplete).toBe(true);
   });
 
   it('passes the ID of a row that the next caller replaces', async () => {
