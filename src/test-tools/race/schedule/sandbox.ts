@@ -20,6 +20,7 @@ import { resourceName } from '../redis/server.ts';
 import { SharedClients } from '../redis/shared-clients.ts';
 import { patchUpstash } from '../redis/upstash.ts';
 import { Actor, type CallOutcome, Step } from '../runtime/actor.ts';
+import { BLUEBIRD } from '../runtime/bluebird.ts';
 import type { VirtualTimer } from '../runtime/clock.ts';
 import { createWorld, patchRandom, patchRealWorld, patchTime } from '../runtime/globals.ts';
 import type { IgnoredData } from '../runtime/ignored-data.ts';
@@ -96,7 +97,11 @@ export class Sandbox {
           accesses.filter(({ location }) => !this.ignored.ignoresKey(resourceName(location))),
         );
     this.#clients = new SharedClients(this.host);
-    this.#clientHooks = new LibraryHooks(CLIENT_LIBRARIES, this.#clients, patches);
+    this.#clientHooks = new LibraryHooks<CommandRouter>(
+      [...CLIENT_LIBRARIES, BLUEBIRD],
+      this.#clients,
+      patches,
+    );
     this.stepInstrumenter = new StepInstrumenter(runtime, patches);
     // RealIo wraps the socket hook, so that hook must be installed first.
     this.host.patchNetwork(patches);

@@ -61,6 +61,13 @@ it.each(Object.entries(LOCKERS))('%s loses an update, unless that is atomic', as
   expect(summary).toMatch(/^all orders, including the loss of \S*wallet$/);
 });
 
+it("doesn't report a hang if Bluebird runs the callbacks of two callers together", async () => {
+  const redis = connect();
+  const increment = () => LOCKERS['redlock 4']!(redis, () => redis.incr('total'), 'wallet');
+  expect(await explore({ clients: [increment, increment] })).toMatchObject({ isComplete: true });
+  expect(require('bluebird')._getContext().async).toBeNull();
+});
+
 it.each([
   { hasNewNames: true, checksFirst: false },
   { hasNewNames: false, checksFirst: true },
