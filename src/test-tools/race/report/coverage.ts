@@ -1,6 +1,7 @@
 /** Explains the gaps in a search that found no race, and throws if the search checked nothing at all. */
 
 import { callerLetter } from '../runtime/actor.ts';
+import { MAX_REPEATS_UNDER_LOCK } from '../schedule/execution.ts';
 import type { Budget } from '../search/budget.ts';
 import { type SearchCoverage, SHARED_MEMORY_PREEMPTION_BOUND } from '../search/explorer.ts';
 import type { Runner } from '../search/runner.ts';
@@ -18,6 +19,9 @@ const OWN_ENGINE_ERROR =
   "Nothing was checked: your Redlock uses an `Engine`, which the explorer can't reset or take a lock from. In this test, pass it `new Redis(engine.ioredis())` or another Redis client instead";
 const ONE_CONNECTION_WARNING =
   "the callers' transactions all shared one database connection, so they couldn't overlap as they would in production. The pool needs at least two connections. PGlite only has one, so use a PostgreSQL server for this test";
+const ONLY_LOCKS_WARNING =
+  'the callers changed nothing in Redis but their lock, so only their results were checked. Make sure that they reach the code that you want to test, and list your mocks in `steps`';
+const SPIN_WARNING = `a caller repeats one read more than ${MAX_REPEATS_UNDER_LOCK} times under its lock. The explorer takes that for a wait and lets the other caller run, which can hide a bug. Use less data in this test`;
 const LOST_LOCK_WARNINGS = {
   'no loss':
     "no caller lost a lock, because none was recognised, or none was held during a step or a sleep. A lock is one of tidelock's, or a key that two callers create with `NX` or a script, and that its owner deletes, or gives a TTL and later overwrites",
@@ -85,6 +89,7 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
       databases.connectionUse.isSingle &&
       ONE_CONNECTION_WARNING,
     !databases.isEmpty && !databases.hasSeenRowChange && !hasWritten && NO_WRITES_WARNING,
+    coverage.sweep?.hasSpun && SPIN_WARNING,
   ].filter((each) => typeof each === 'string');
   const unshared = describeUnsharedData(runner);
   const reason = explainNothingChecked(runner, coverage) ?? (runner.usesDefaultCheck ? unshared : undefined);
@@ -104,6 +109,7 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
     unshared,
     runner.restoreSetupData && REUSED_SETUP_WARNING,
     describeRepeatedCalls(runner),
+    describeMissingWrites(runner, coverage),
   ].filter((each) => each !== undefined);
   if (budgetGap === undefined) return { incompleteReasons: [...lockGap, ...blindSpots], warnings };
   if (coverage.sweep && isSweepEnough(runner, coverage))
@@ -137,6 +143,18 @@ function describeExpiringGates({ sandbox, scenario, usesDefaultCheck }: Runner):
     `the work may run twice if ${formatTruncatedList(gates.map(({ name }) => name))} expires early, and the default check can't tell. ` +
     'Assert in `finally` that the work was done once. If the key is a cache entry, list it in `cacheKeys`'
   );
+}
+
+/** This doesn't make the search incomplete, because the lock may protect a variable. A test with a database has its own warning. */
+function describeMissingWrites(
+  { sandbox, usesDefaultCheck }: Runner,
+  { sweep }: SearchCoverage,
+): string | undefined {
+  const usesOnlyRedis = sandbox.databases.isEmpty && !sandbox.stepInstrumenter.hasTargets;
+  const hasTakeover = sandbox.runtime.locks.coverage === 'taken over';
+  return usesOnlyRedis && usesDefaultCheck && hasTakeover && sweep?.hasWrites === false
+    ? ONLY_LOCKS_WARNING
+    : undefined;
 }
 
 function describeRepeatedCalls({ repeatedCalls }: Runner): string | undefined {

@@ -28,6 +28,11 @@ export const MAX_MOVES = 3_000;
  * loop would make the schedule endless. The same limit applies to a loop that doesn't sleep.
  */
 const MAX_IDLE_POLLS = 10;
+/**
+ * The limit for a loop that doesn't sleep, under a lock that may be lost. A holder that repeats a read is more likely working than
+ * waiting, and the sweep needs it to finish between two steps of the other caller.
+ */
+export const MAX_REPEATS_UNDER_LOCK = 100;
 /** A caller that sends the same operation this often, with sleeps in between, is polling. */
 const MIN_POLLS = 3;
 /** How long to wait for deadlocked callers to recover. PostgreSQL detects a deadlock after 1 s. */
@@ -82,6 +87,8 @@ export class Execution {
   hasWaitedBetweenCalls = false;
   /** Whether a worker has worked on a job while another job of the same queue was active. */
   hasOverlappingJobs = false;
+  /** Whether a holder has repeated an operation so often that it had to let another caller run. */
+  hasSpunUnderLock = false;
   /** How many callers had finished when one last timed out or polled again. Undefined if none has. */
   finishedCountAtTimeout: number | undefined;
   /** The names of the operations that each caller sent when it started. */
@@ -508,7 +515,12 @@ export class Execution {
     const name = `${step.actor.index} ${step.operations[0]?.describe()}`;
     const count = (counts: Map<string, number>) => counts.set(name, (counts.get(name) ?? 0) + 1).get(name)!;
     this.#isPolling[step.actor.index] = count(this.#totalCountByOperation) >= MIN_POLLS;
-    if (!hasWritten && count(this.#runCountByOperation) > MAX_IDLE_POLLS) this.#spinningActor = step.actor;
+    const { canBeLost, lockedOutActors } = this.#sandbox.runtime.locks;
+    const isWorking = canBeLost && step.isUnderLock && !lockedOutActors.has(step.actor);
+    const limit = isWorking ? MAX_REPEATS_UNDER_LOCK : MAX_IDLE_POLLS;
+    if (hasWritten || count(this.#runCountByOperation) <= limit) return;
+    this.#spinningActor = step.actor;
+    this.hasSpunUnderLock ||= isWorking;
   }
 
   #settle(): Promise<void> {

@@ -33,8 +33,10 @@ export interface SweepCoverage {
   readonly plannedCount: number;
   /** The number of schedules, at the start of the sweep, that take the lock away before each of one caller's writes. */
   readonly essentialCount: number;
-  /** Whether the callers change anything but their locks if they run one at a time. */
+  /** Whether the callers change anything but their locks if they run one at a time. A changed variable only shows in their results. */
   readonly hasWrites: boolean;
+  /** Whether a holder repeats one operation so often that it can't finish between two steps of the other caller. */
+  readonly hasSpun: boolean;
   /** The number of points at which the longer critical section can lose its lock. */
   readonly stepCount: number;
   readonly lockNames: readonly string[];
@@ -107,7 +109,10 @@ export async function sweep(
       passedCount,
       plannedCount: plans.length,
       essentialCount,
-      hasWrites: [a, b].some((run) => run.events.some((each) => isWrite(run, each))),
+      hasWrites:
+        [a, b].some((run) => run.events.some((each) => isWrite(run, each))) ||
+        a.outcome?.results[0] !== b.outcome?.results[0],
+      hasSpun: [a, b].some(({ execution }) => execution.hasSpunUnderLock),
       stepCount: Math.max(listLosses(a, 0).length, listLosses(b, 1).length),
       lockNames: a.lockNames.length > 0 ? a.lockNames : b.lockNames,
       areCallersAlike: `${listStepNames(a, 0)}` === `${listStepNames(b, 1)}`,

@@ -32,6 +32,7 @@ function prepare(...programs: readonly Program[]): ExploreOptions {
           G: () => fence.eval(lock, STORE, ['x'], [x + amount]),
           i: () => redis.incrby('z', amount),
           n: () => redis.get(`unrelated:${readCount++}`),
+          r: () => redis.get('settings'),
           c: () => lock.signal.throwIfAborted(),
         };
         for (const each of programs[caller] ?? programs[0]!) await instructions[each]!();
@@ -59,6 +60,10 @@ describe('if nothing but the sweep fits the budget', () => {
     await expect(
       explore({ clients, faults: ['lost lock'], refused: (result) => result === 'busy' }),
     ).rejects.toThrow(RaceFound);
+  });
+
+  it.each(['xX', 'xeG'])('it fails %s after 25 identical reads', async (program) => {
+    await expect(explore(prepare(`${'r'.repeat(25)}${program}`))).rejects.toThrow(/^Race condition: x is/);
   });
 
   it('it finds two locks that are taken in opposite orders', async () => {
@@ -160,6 +165,28 @@ it.each(
   const { tried, isComplete } = await explore(prepare(program));
   expect(isComplete).toBe(true);
   expect(mayFit.mock.lastCall?.[0]).toBeLessThan(tried);
+});
+
+it('warns if a holder repeats a read so often that it seems to wait', async () => {
+  expect(await warningOf({ ...prepare(`${'r'.repeat(101)}i`), schedules: 10 })).toContain(
+    'repeats one read more than 100 times',
+  );
+});
+
+it('warns if the callers only change their lock', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  expect(await explore(prepare('x'))).toMatchObject({ isComplete: true });
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('changed nothing in Redis but their lock'));
+});
+
+it("doesn't warn if the lock protects a variable that shows in the results", async () => {
+  const warn = vi.spyOn(console, 'warn');
+  const redis = connect();
+  const locks = new Redlock([redis]);
+  let total = 0;
+  const add = () => locks.using('it', () => redis.get('price').then(() => ++total));
+  await explore({ setup: () => (total = 0), clients: [add, add], faults: ['lost lock'] });
+  expect(warn).not.toHaveBeenCalled();
 });
 
 it('warns if the sweep is cut short', async () => {
