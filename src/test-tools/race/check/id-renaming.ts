@@ -6,7 +6,7 @@
  * only one of them has the result of a call.
  */
 import type { SerialIds } from '../database/row-changes.ts';
-import { groupBy, subtract } from '../runtime/multiset.ts';
+import { createInterner, groupBy, subtract } from '../runtime/multiset.ts';
 import { type IdToken, listTokenItems, replaceIdTokens, type TokenItem, WHOLE_RESULT } from './id-tokens.ts';
 import { colourLabels, type Item, matchLabels, type Pair } from './label-matching.ts';
 import { listNewIds, type NewestIds } from './newest-ids.ts';
@@ -41,9 +41,11 @@ export function renameIds(
   newestIds?: NewestIds,
 ): Outcome {
   if (!source.hasRandomIds && source.serialIds.labelsByTable.size === 0) return source;
+  // Each ID's description repeats its item's shape, which would take quadratic time for a long result.
+  const intern = createInterner();
   const toSide = (outcome: Outcome) => ({
     serialIds: outcome.serialIds,
-    items: listTokenItems(outcome, findGroup),
+    items: listTokenItems(outcome, findGroup).map((item) => ({ ...item, shape: `${intern(item.shape)}` })),
   });
   const sides = [toSide(source), toSide(target)] as const;
   if (sides[0].items.length === 0) return source;

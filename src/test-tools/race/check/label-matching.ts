@@ -6,7 +6,7 @@
  * stay unmatched, and don't contribute to the colours.
  */
 
-import { groupBy } from '../runtime/multiset.ts';
+import { createInterner, groupBy } from '../runtime/multiset.ts';
 
 const MAX_REFINEMENT_ROUNDS = 8;
 const MAX_BACKTRACKS = 200;
@@ -51,8 +51,7 @@ export function colourLabels(sides: Pair<readonly Item[]>): Pair<Colours> {
   const countClasses = () => new Set(colours.flatMap((each) => [...each.values()])).size;
   for (let round = 0, classes = -1; round < MAX_REFINEMENT_ROUNDS && countClasses() > classes; round++) {
     classes = countClasses();
-    const numbers = new Map<string, number>();
-    const intern = (text: string) => numbers.get(text) ?? numbers.set(text, numbers.size).size - 1;
+    const intern = createInterner();
     const refine = (side: 0 | 1): Colours => {
       const uses = colourItems(balanced[side]!, colours[side]).flatMap(({ colour, labels }) => {
         const number = intern(colour);
