@@ -11,7 +11,7 @@ import { entriesOf, holdersIn, isLockKey, timeAfter } from './host.ts';
 import { recordOf } from './invariant.ts';
 import { holdOf, type Property } from './property.ts';
 import { Run } from './run.ts';
-import { neighbourOf, optionsOf } from './setting.ts';
+import { allowsClientInfo, neighbourOf, optionsOf } from './setting.ts';
 import type { Server } from './state.ts';
 
 export type Goal =
@@ -465,7 +465,9 @@ function needsGrace({ state, setting }: Run): boolean {
   const { rules } = setting;
   if (rules.some(({ quarantinesNewServers }) => quarantinesNewServers)) return true;
   if (rules.every(({ restart }) => restart === 'nothing')) return false;
-  const isDurable = setting.isSynced || rules.every(({ restart }) => restart === 'disk');
+  // Without INFO, a client can't tell which run of the server has synced every write.
+  const isKnownToSync = setting.isSynced && allowsClientInfo(setting);
+  const isDurable = isKnownToSync || rules.every(({ restart }) => restart === 'disk');
   const isReloaded = isDurable && !state.ledger.hasLoss && state.ids === setting.servers + 1;
   return (
     state.ids > setting.servers && !(isReloaded && state.servers.every(({ master }) => master.term === 0))

@@ -8,7 +8,7 @@ import { type Assumption, RETURN_WITHIN_MS } from './assumption.ts';
 import { hostKeyOf, hostOf, infoOf, runIdOf } from './host.ts';
 import { checkInvariants, checkScriptCall, isOwedTo, mustFindLoss, mustReturn } from './invariant.ts';
 import { checkHolders, checkReport, checkRevoked, type Violation } from './property.ts';
-import { neighbourOf, type Setting } from './setting.ts';
+import { allowsClientInfo, neighbourOf, type Setting } from './setting.ts';
 import {
   type Client,
   copyState,
@@ -233,7 +233,7 @@ export class Run {
       return replyTo(request, 'READONLY', true);
     const role = link.to === 'old' || isForOldMaster(request) ? 'old' : 'master';
     const process = server[role] ?? server.master;
-    const allowsInfo = setting.identity !== 'witness' && setting.identity !== 'none';
+    const allowsInfo = allowsClientInfo(setting);
     if (request.kind === 'info')
       return allowsInfo
         ? replyTo(request, infoOf(setting, process, state.nowMs))

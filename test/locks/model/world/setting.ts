@@ -115,3 +115,8 @@ export function allRulesOf(deployment: Deployment): readonly Rules[] {
 export function hasAof({ isSynced, options, clientOptions }: Deployment): boolean {
   return isSynced || [options, ...clientOptions].some(({ waitForDisk }) => waitForDisk === true);
 }
+
+/** Whether a client may send INFO itself, as opposed to calling it in a script. */
+export function allowsClientInfo({ identity }: Deployment): boolean {
+  return identity !== 'witness' && identity !== 'none';
+}
