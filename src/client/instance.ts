@@ -157,7 +157,7 @@ export interface Instance {
    * Checks on a separate connection whether the server is back, and if so, makes the client reconnect if that is possible.
    * @internal
    */
-  probeServer?(world: World): void;
+  probeServer?(world: World, signal?: AbortSignal): void;
   /**
    * When the last probe that failed had started.
    * @internal

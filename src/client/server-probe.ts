@@ -32,7 +32,7 @@ export interface ProbedClient {
 export interface ProbeMethods {
   isReconnecting(): boolean;
   lastFailedProbeAtMs(): number;
-  probeServer(world: World): void;
+  probeServer(world: World, signal?: AbortSignal): void;
 }
 
 /** The probe that all Redlock objects on one client share. It is created in the first outage. */
@@ -42,11 +42,11 @@ export function probeMethodsOf(watch: ConnectionWatch, client: ProbedClient): Pr
   return {
     isReconnecting: client.isReconnecting,
     lastFailedProbeAtMs: () => probesByWatch.get(watch)?.lastFailedAtMs ?? Number.NEGATIVE_INFINITY,
-    probeServer: (world) => {
+    probeServer: (world, signal) => {
       const probe = probesByWatch.get(watch) ?? new ServerProbe(watch);
       probesByWatch.set(watch, probe);
       // A wrapper may throw while it has no client. The next probe tries again.
-      probe.runIfDue(client, world).catch(() => {});
+      probe.runIfDue(client, world, signal).catch(() => {});
     },
   };
 }
@@ -67,15 +67,17 @@ class ServerProbe {
     watch.readyListeners.add(this.#onReady);
   }
 
-  async runIfDue(client: ProbedClient, world: World): Promise<void> {
+  async runIfDue(client: ProbedClient, world: World, signal?: AbortSignal): Promise<void> {
     const nowMs = world.monotonicMs();
     const intervalMs = this.#hasSucceeded ? PAUSE_AFTER_SUCCESS_MS : MIN_PROBE_INTERVAL_MS - TOLERANCE_MS;
     // Redlock objects may have different clocks.
     if (this.#isRunning || Math.abs(nowMs - this.#startedAtMs) < intervalMs) return;
     this.#isRunning = true;
     this.#startedAtMs = nowMs;
-    const isReachable = await answersPing(client.open, world);
+    const isReachable = await answersPing(client.open, world, signal);
     this.#isRunning = false;
+    // A cancelled probe says nothing about the server.
+    if (signal?.aborted) return;
     this.#hasSucceeded = isReachable && client.isReconnecting();
     if (!isReachable) this.lastFailedAtMs = nowMs;
     if (!this.#hasSucceeded) return;
@@ -86,21 +88,28 @@ class ServerProbe {
 }
 
 /** An error reply, such as LOADING, counts as a failure. The user's client reports the errors of the outage. */
-function answersPing(open: OpenConnection, world: World): Promise<boolean> {
-  return sendOnNewConnection(open, ['PING'], world).then(
+function answersPing(open: OpenConnection, world: World, signal?: AbortSignal): Promise<boolean> {
+  return sendOnNewConnection(open, ['PING'], world, signal).then(
     () => true,
     () => false,
   );
 }
 
-/** Opens a connection for one command, and closes it after the reply or a timeout. */
+/** Opens a connection for one command, and closes it after the reply, after a timeout, or when the signal aborts. */
 export async function sendOnNewConnection(
   open: OpenConnection,
   command: string[],
   world: World,
+  signal?: AbortSignal,
 ): Promise<void> {
   const closing = new AbortController();
-  const timer = world.setTimer(() => closing.abort(), PROBE_TIMEOUT_MS);
+  const timer = world.setTimer(close, PROBE_TIMEOUT_MS);
+  function close(): void {
+    timer.cancel();
+    signal?.removeEventListener('abort', close);
+    closing.abort();
+  }
+  signal?.addEventListener('abort', close);
   try {
     // A client that is closed while it connects may never settle.
     await Promise.race([
@@ -108,7 +117,6 @@ export async function sendOnNewConnection(
       open(closing.signal).then((connection) => connection.send(command)),
     ]);
   } finally {
-    timer.cancel();
-    closing.abort();
+    close();
   }
 }

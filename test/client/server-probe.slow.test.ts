@@ -1,5 +1,6 @@
 /** Locks on a client that is backing off after an outage. Its back-off lasts an hour, so only a probe can end it. */
 import { once } from 'node:events';
+import { createServer, type Socket } from 'node:net';
 import { Redis } from 'ioredis';
 import ioredis50 from 'ioredis-5.0';
 import { Redis as Redis5 } from 'ioredis5';
@@ -8,6 +9,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Engine } from '../../src/embedded/engine/engine.ts';
 import DropIn from '../../src/node-redlock.ts';
 import { Redlock, type RedlockOptions } from '../../src/redlock.ts';
+import { TimerTrackingWorld } from '../soak/chaos/timer-tracking-world.ts';
 import { freePort } from '../support/redis/guarded-server.ts';
 import { advanceTime, createTrueClock } from '../support/redlock/quorum.ts';
 
@@ -29,7 +31,7 @@ async function connected(Client: unknown, options?: RedlockOptions) {
   const probes = vi.spyOn(client, 'duplicate');
   const stop = () =>
     Promise.all([new Promise((resolve) => client.once('reconnecting', resolve)), server.close()]);
-  return { client, locks, probes, retryStrategy, start, stop };
+  return { client, locks, port, probes, retryStrategy, start, stop };
 }
 
 describe.each([
@@ -93,6 +95,22 @@ describe('probes', () => {
     expect([count > 0, count <= 5_000 / 100]).toEqual([true, true]);
     await advanceTime(world, 10_000, 100);
     expect(probes).toHaveBeenCalledTimes(count);
+  });
+
+  it('are stopped by close(), even if the server never replies', async () => {
+    const world = new TimerTrackingWorld();
+    const { locks, port, stop } = await connected(Redis, { world, instanceTimeoutMs: 5 });
+    await stop();
+    const silent = createServer().listen(port, HOST);
+    onTestFinished(() => void silent.close());
+    await once(silent, 'listening');
+    const call = locks.acquire('job').catch(({ message }) => message);
+    const [socket] = (await once(silent, 'connection')) as [Socket];
+    const closed = once(socket.resume(), 'close');
+    await locks.close();
+    expect(world.timers).toEqual([]);
+    expect(await call).toBe('the locks are closed');
+    await closed;
   });
 
   it('are not made while nobody holds or wants a lock', async () => {

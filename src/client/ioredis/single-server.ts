@@ -52,7 +52,7 @@ export function singleServerMethodsOf(client: SingleClient, name: string): Omit<
     info: () => current().info(),
     connectionError: () => current().connectionError(),
     isReconnecting: () => current().isReconnecting(),
-    probeServer: (world) => current().probeServer(world),
+    probeServer: (world, signal) => current().probeServer(world, signal),
     lastFailedProbeAtMs: () => current().lastFailedProbeAtMs(),
     ...subscriptionMethodsOf(watch, singleSubscriptionSource(client)),
     leaveReplica: (nowMs) => bypass.whenSafe(lastKey, () => openMasterConnection(nowMs)),

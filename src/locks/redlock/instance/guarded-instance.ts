@@ -44,7 +44,7 @@ export function guardInstance(instance: Instance): Instance {
     maxQueueMs: () => tryOrUndefined(() => instance.maxQueueMs?.()),
     lastFailedProbeAtMs: () =>
       tryOrUndefined(() => instance.lastFailedProbeAtMs?.()) ?? Number.POSITIVE_INFINITY,
-    probeServer: (world) => tryOrUndefined(() => instance.probeServer?.(world)),
+    probeServer: (world, signal) => tryOrUndefined(() => instance.probeServer?.(world, signal)),
     leaveReplica: (nowMs) => tryOrUndefined(() => instance.leaveReplica?.(nowMs)),
     dropSubscriptions: () => tryOrUndefined(() => instance.dropSubscriptions?.()),
     // Only the restart check calls this, and fails if it throws. Hiding the error would make it decide without the disconnect.

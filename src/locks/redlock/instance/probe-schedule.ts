@@ -22,6 +22,8 @@ export class ProbeSchedule {
   readonly #isInUse: () => boolean;
   readonly #onReachable: () => void;
   #timer: Timer | undefined;
+  /** Cancels a running probe. It is created in the first outage. */
+  #closing: AbortController | undefined;
   #hasNewRequest = false;
   #idleIntervals = 0;
   #isClosed = false;
@@ -51,6 +53,7 @@ export class ProbeSchedule {
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
+    this.#closing?.abort();
   }
 
   #probeIfDue(): void {
@@ -63,7 +66,8 @@ export class ProbeSchedule {
     if (this.#hasNewRequest || ++this.#idleIntervals >= INTERVALS_PER_IDLE_PROBE) {
       this.#hasNewRequest = false;
       this.#idleIntervals = 0;
-      this.#instance.probeServer?.(this.#world);
+      this.#closing ??= new AbortController();
+      this.#instance.probeServer?.(this.#world, this.#closing.signal);
     }
     this.#timer = this.#world.setTimer(() => this.#probeIfDue(), MIN_PROBE_INTERVAL_MS);
   }
