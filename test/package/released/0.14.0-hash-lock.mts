@@ -7,6 +7,7 @@ import {
   judge,
   type LockEntryReader,
   planOf,
+  type RunRequest,
   run,
 } from 'tidelock/lab';
 
@@ -14,7 +15,11 @@ import {
 const ACQUIRE = "redis.call('HSET', KEYS[1], ARGV[1], 1) redis.call('PEXPIRE', KEYS[1], ARGV[2])";
 const RELEASE = "redis.call('HDEL', KEYS[1], ARGV[1])";
 
-const readEntry: LockEntryReader = (key, { name }) => ({ resource: key.replace('lock:', ''), holder: name });
+const holders = new Set<string>();
+const readEntry: LockEntryReader = (key, { name }) => {
+  holders.add(name);
+  return { resource: key.replace('lock:', ''), holder: name };
+};
 
 const adapter: ClientAdapter<BasicLock> = {
   name: 'careless hash',
@@ -36,6 +41,16 @@ const adapter: ClientAdapter<BasicLock> = {
 };
 
 const plan = planOf({ instances: 1, clients: 3 });
-const { violations } = judge(await run({ seed: 1, plan, adapter, pool: new EnginePool() }));
-console.log(violations.some(({ promise }) => promise === 'exclusion')); // true
+const pool = new EnginePool();
+
+async function isViolated(guarantee: string, request: Partial<RunRequest>): Promise<boolean> {
+  const { violations } = judge(await run({ seed: 1, plan, adapter, pool, ...request }));
+  return violations.some(({ promise }) => promise === guarantee);
+}
+
+console.log(await isViolated('exclusion', {})); // true
+console.log(await isViolated('linearizable', {})); // true
+console.log(await isViolated('progress', {})); // false
+console.log(await isViolated('exclusion', { plan: planOf({ instances: 1, clients: 1 }) })); // false
+console.log([...holders].every((holder) => Number(holder) < 1) && holders.size > 2); // true
 process.exit();
