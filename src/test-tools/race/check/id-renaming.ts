@@ -6,7 +6,8 @@
  * only one of them has the result of a call.
  */
 import type { SerialIds } from '../database/row-changes.ts';
-import { createInterner, groupBy, subtract } from '../runtime/multiset.ts';
+import { createInterner } from '../runtime/interner.ts';
+import { groupBy, subtract } from '../runtime/multiset.ts';
 import { type IdToken, listTokenItems, replaceIdTokens, type TokenItem, WHOLE_RESULT } from './id-tokens.ts';
 import { colourLabels, type Item, matchLabels, type Pair } from './label-matching.ts';
 import { listNewIds, type NewestIds } from './newest-ids.ts';

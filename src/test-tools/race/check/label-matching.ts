@@ -6,7 +6,8 @@
  * stay unmatched, and don't contribute to the colours.
  */
 
-import { createInterner, groupBy } from '../runtime/multiset.ts';
+import { createInterner } from '../runtime/interner.ts';
+import { groupBy } from '../runtime/multiset.ts';
 
 const MAX_REFINEMENT_ROUNDS = 8;
 const MAX_BACKTRACKS = 200;

@@ -24,9 +24,3 @@ export function groupBy<Item>(items: readonly Item[], identify: (item: Item) => 
   }
   return groups;
 }
-
-/** Returns a function that numbers strings, and gives equal strings the same number. */
-export function createInterner(): (text: string) => number {
-  const numbers = new Map<string, number>();
-  return (text) => numbers.get(text) ?? numbers.set(text, numbers.size).size - 1;
-}

@@ -15,6 +15,7 @@
  */
 import { SerialOutcomes } from '../check/serial-outcomes.ts';
 import type { Footprint } from '../runtime/actor.ts';
+import { createInterner } from '../runtime/interner.ts';
 import type { Execution } from '../schedule/execution.ts';
 import {
   callerOfMove,
@@ -31,7 +32,7 @@ import { writesTo } from '../schedule/polling.ts';
 import { DefaultCheck } from './default-check.ts';
 import { breaksSerialExecution, findLastCaller, preemptionCost, type SchedulingPoint } from './preemption.ts';
 import type { Run, Runner, RunScope, Strategy } from './runner.ts';
-import { createInterner, StateKey } from './state-key.ts';
+import { StateKey } from './state-key.ts';
 
 /** With more callers than this, even the serial schedules skip permutations of identical callers. */
 const MAX_PERMUTED_CALLERS = 4;

@@ -5,16 +5,9 @@
 import { describeCallOutcome } from '../check/call-result.ts';
 import type { Actor, Footprint } from '../runtime/actor.ts';
 import { maskCurrentTimestamps } from '../runtime/format-value.ts';
+import type { Intern } from '../runtime/interner.ts';
 import type { Execution } from '../schedule/execution.ts';
 import { type Move, moveId } from '../schedule/move.ts';
-
-type Intern = (history: string) => number;
-
-/** Returns a function that assigns a small number to each distinct history, which keeps state keys short. */
-export function createInterner(): Intern {
-  const ids = new Map<string, number>();
-  return (history) => ids.get(history) ?? ids.set(history, ids.size + 1).size;
-}
 
 /** Describes a caller's pending operations and result, with or without their values. */
 export function describeActor(
