@@ -1,4 +1,5 @@
 /** Writes a holder's marks, and replaces those from another token counter. */
+import { AsyncResource } from 'node:async_hooks';
 import { createHash } from 'node:crypto';
 import { warnOnce } from '../../../../base/input/warning.ts';
 import type { World } from '../../../../base/world.ts';
@@ -25,15 +26,20 @@ export interface Mark extends StoredMark {
 /** Marks that share their statements, in the order of their resources. */
 export type MarkBatch = readonly Mark[];
 
+/** The marks of one call that uses a reentrant lock. */
+interface CallEntry {
+  readonly handle: LockHandle;
+  readonly marks: readonly Mark[];
+  /** The user's `query` function may choose a tenant's database by this. */
+  readonly context: AsyncResource;
+}
+
 export class MarkWriter<Tx> {
   readonly #table: MarkTable<Tx>;
   readonly #pending: PendingStatements;
   readonly #world: World;
-  /** For each lock, the marks of the outermost call that has entered with it. */
-  readonly #outerMarks = new WeakMap<
-    object,
-    { readonly handle: LockHandle; readonly marks: readonly Mark[] }
-  >();
+  /** For each lock, the entries of the calls that share it. */
+  readonly #callEntries = new WeakMap<object, readonly CallEntry[]>();
 
   constructor(table: MarkTable<Tx>, pending: PendingStatements, world: World) {
     this.#table = table;
@@ -43,7 +49,8 @@ export class MarkWriter<Tx> {
 
   /** @throws StaleToken if the holder has lost its lock, or is a nested call whose caller has lost its entry */
   async write(holder: Holder): Promise<readonly MarkBatch[]> {
-    const { resources } = holder;
+    const { resources, handle } = holder;
+    const callers = handle?.isNested === true ? this.#findOtherEntries(handle) : [];
     // The race explorer's replay codes contain one step for each name.
     const isBatched = resources.length > MAX_UNBATCHED_NAMES && !isSimulation(this.#world);
     const batches: MarkBatch[] = [];
@@ -51,24 +58,37 @@ export class MarkWriter<Tx> {
       batches.push(await this.#writeBatch(holder, batch));
     // A later holder's mark may have been pruned.
     if (!holder.isHeld()) throw createStaleToken(holder, resources.join(', '), 'you no longer hold the lock');
-    this.#assertSameEntry(holder, batches.flat());
+    const marks = batches.flat();
+    for (const caller of callers) await this.#assertEntryIntact(holder, caller, marks);
+    if (handle !== undefined)
+      this.#callEntries.set(handle.held, [
+        ...this.#findOtherEntries(handle),
+        { handle, marks, context: new AsyncResource('tidelock') },
+      ]);
     return batches;
   }
 
+  #findOtherEntries(own: LockHandle): readonly CallEntry[] {
+    return (this.#callEntries.get(own.held) ?? []).filter(({ handle }) => handle !== own && handle.isHeld);
+  }
+
   /**
-   * A nested reentrant call may write what its caller has read, so it must find its caller's entry. A new entry would let it
-   * overwrite the work of a holder on another master, which Redis doesn't know about.
+   * A nested reentrant call may write what its caller has read, so its caller's entry must still be there. A new entry would let
+   * it overwrite the work of a holder on another master, which Redis doesn't know about.
+   *
+   * A replaced entry never returns. So if the caller still sees its own, the nested call's marks are in another database.
    */
-  #assertSameEntry(holder: Holder, marks: readonly Mark[]): void {
-    const { handle } = holder;
-    if (handle === undefined) return;
-    const outer = this.#outerMarks.get(handle.held);
-    if (!handle.isNested || outer === undefined || outer.handle === handle || !outer.handle.isHeld) {
-      this.#outerMarks.set(handle.held, { handle, marks });
-      return;
-    }
-    const changed = marks.find(({ entry }, at) => entry !== outer.marks[at]?.entry);
-    if (changed !== undefined) throw createStaleToken(holder, changed.resource);
+  async #assertEntryIntact(holder: Holder, caller: CallEntry, marks: readonly Mark[]): Promise<void> {
+    const changed = caller.marks.filter(({ name, entry }) =>
+      marks.some((mark) => mark.name === name && mark.entry !== entry),
+    );
+    if (changed.length === 0) return;
+    const read = () => this.#table.read(changed.map(({ name }) => name));
+    const stored = await this.#pending.run({ holder, resources: [] }, () =>
+      caller.context.runInAsyncScope(read),
+    );
+    const lost = changed.find(({ name, entry }) => stored.get(name) !== entry);
+    if (lost !== undefined) throw createStaleToken(holder, lost.resource);
   }
 
   /** A holder that enters again finds its own entry and keeps it, so that a reentrant call doesn't shut out its caller. */

@@ -1,4 +1,5 @@
 /** `fence.using` and a blocked `enter`, on a virtual clock. Each outcome is compared with the rows that were committed. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { once } from 'node:events';
 import { describe, expect, it, vi } from 'vitest';
 import { Engine } from '../../../../../src/index.ts';
@@ -264,6 +265,60 @@ describe('the outcome of fence.using', () => {
       expect((await settle(locks.using('a', { reentrant: true }, nest))).value).toBe(2);
       expect(await select('SELECT * FROM ledger')).toHaveLength(1);
     });
+  });
+
+  describe('with a database for each tenant', () => {
+    function createTenants() {
+      const { locks, trueClock, settle } = createService();
+      const [first, second] = [openSqlite(), openSqlite()];
+      type Tenant = typeof first;
+      const current = new AsyncLocalStorage<Tenant>();
+      const glue = () => current.getStore()!.glue;
+      const fence = new TransactionFence<unknown>(
+        {
+          dialect: 'sqlite',
+          query: (sql, tx) => glue().query(sql, tx),
+          transaction: (work, options) => glue().transaction(work, options),
+        },
+        trueClock,
+      );
+      const bill = (tenant: Tenant, before?: () => Promise<unknown>) =>
+        current.run(tenant, () =>
+          fence.using(locks, 'a', { reentrant: true }, async (entry) => {
+            await before?.();
+            await entry.transaction((tx) => glue().query('INSERT INTO ledger VALUES (1)', tx));
+          }),
+        );
+      const countWrites = () =>
+        Promise.all([first, second].map(async ({ select }) => (await select('SELECT * FROM ledger')).length));
+      return { tenants: [first, second] as const, bill, settle, countWrites };
+    }
+
+    it('lets nested calls write for other tenants, and for their own', async () => {
+      const { tenants, bill, settle, countWrites } = createTenants();
+      const [first, second] = tenants;
+      await settle(bill(first, () => bill(second, () => Promise.all([bill(first), bill(second)]))));
+      expect(await countWrites()).toEqual([2, 2]);
+    });
+
+    it.each([
+      [0, 0],
+      [0, 1],
+      [1, 0],
+      [1, 1],
+    ] as const)(
+      'rejects a nested call if tenant %i has another holder, and it writes for tenant %i',
+      async (taken, written) => {
+        captureWarnings('TIDELOCK_FENCE');
+        const { tenants, bill, settle, countWrites } = createTenants();
+        const innermost = async () => {
+          await tenants[taken].select("UPDATE tidelock_fences SET token = 1, entry = 'foreign'");
+          await bill(tenants[written]);
+        };
+        const { value } = await settle(bill(tenants[0], () => bill(tenants[1], innermost)));
+        expect([value, await countWrites()]).toEqual([expect.any(StaleToken), [0, 0]]);
+      },
+    );
   });
 
   it('gives no new lock to a nested call of a callback that has outlasted maxHoldMs', async () => {
