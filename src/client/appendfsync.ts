@@ -6,11 +6,12 @@ import type { Send } from './direct-command.ts';
 import type { Instance } from './instance.ts';
 import { MismatchedReply } from './mismatched-reply.ts';
 
-/** The settings under which every write is synced before its reply. */
+/** The settings under which every write is synced before its reply. An I/O thread can send a reply before the AOF is written. */
 const FSYNC_ALWAYS_CONFIG: Readonly<Record<string, string>> = {
   appendonly: 'yes',
   appendfsync: 'always',
   'no-appendfsync-on-rewrite': 'no',
+  'io-threads': '1',
 };
 
 /** The Instance methods that query the server directly instead of through a script. */
@@ -33,17 +34,23 @@ export async function fetchInfo(send: Send): Promise<string> {
  */
 export async function fetchRunIdIfFsyncAlways(send: Send): Promise<string | undefined> {
   try {
-    // Both commands use one connection, so both replies come from the same process. If the server restarted in between,
-    // check.lua notices that the run ID is out of date.
-    const [info, answer] = await Promise.all([send(['INFO', 'server']), send(['CONFIG', 'GET', '*append*'])]);
-    const settings = parseConfigReply(answer);
-    const isSynced = Object.entries(FSYNC_ALWAYS_CONFIG).every(
-      ([name, value]) => settings.get(name) === value,
-    );
+    // The commands use one connection, so all replies come from the same process. If the server restarted in between,
+    // check.lua notices that the run ID is out of date. Before Redis 7, CONFIG GET only takes one pattern.
+    const [info, ...answers] = await Promise.all([
+      send(['INFO', 'server']),
+      send(['CONFIG', 'GET', '*append*']),
+      send(['CONFIG', 'GET', 'io-threads']),
+    ]);
+    const isSynced = syncsBeforeReply(new Map(answers.flatMap((answer) => [...parseConfigReply(answer)])));
     return isSynced ? /^run_id:([0-9a-f]+)/m.exec(String(info))?.[1] : undefined;
   } catch {
     return undefined;
   }
+}
+
+/** Whether a server with these settings syncs every write before it replies. A missing setting counts against that. */
+export function syncsBeforeReply(settings: ReadonlyMap<string, string>): boolean {
+  return Object.entries(FSYNC_ALWAYS_CONFIG).every(([name, value]) => settings.get(name) === value);
 }
 
 /** Parses the reply to CONFIG GET: an array in RESP2, or a map in RESP3, which each client converts differently. */

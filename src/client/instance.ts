@@ -72,9 +72,9 @@ export interface Instance {
     wait: { readonly timeoutMs: number; readonly signal: AbortSignal },
   ): Promise<unknown>;
   /**
-   * Resolves to the server's run ID if the server syncs every write to disk before it replies (`appendfsync always`),
-   * and to `undefined` if it doesn't or you can't tell. With this method, such a server needs no grace period after a
-   * restart.
+   * Resolves to the server's run ID if the server syncs every write to disk before it replies (`appendfsync always`
+   * without I/O threads), and to `undefined` if it doesn't or you can't tell. With this method, such a server needs no grace
+   * period after a restart.
    */
   syncedRun?(): Promise<string | undefined>;
   /**

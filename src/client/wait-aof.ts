@@ -84,8 +84,7 @@ async function waitAof({ send }: AofConnection, timeoutMs: number): Promise<unkn
 
 /**
  * Returns an error if the server's WAITAOF is unreliable. With `appendfsync everysec`, Redis 7.4 and Valkey 8.0 or
- * later (observed with 8.1 and 9.1) reply before the fsync. With `always`, every server syncs before it even replies to
- * the write.
+ * later (observed with 8.1 and 9.1) reply before the fsync. With `always`, they wait for it.
  */
 async function checkWaitAofIsReliable({ send }: AofConnection): Promise<Error | undefined> {
   try {

@@ -4,7 +4,8 @@ import { fetchRunIdIfFsyncAlways } from '../../src/client/appendfsync.ts';
 
 const RUN = '0123456789abcdef0123456789abcdef01234567';
 const INFO = `# Server\r\nredis_version:8.0.2\r\nrun_id:${RUN}\r\n`;
-const SYNCED = { appendonly: 'yes', appendfsync: 'always', 'no-appendfsync-on-rewrite': 'no' };
+const ALWAYS = { appendonly: 'yes', appendfsync: 'always', 'no-appendfsync-on-rewrite': 'no' };
+const SYNCED = { ...ALWAYS, 'io-threads': '1' };
 
 it.each<[string, unknown, string | undefined]>([
   ['settings as an array, as in RESP2', Object.entries(SYNCED).flat(), RUN],
@@ -13,6 +14,8 @@ it.each<[string, unknown, string | undefined]>([
   ['appendfsync everysec', { ...SYNCED, appendfsync: 'everysec' }, undefined],
   ['appendonly no', { ...SYNCED, appendonly: 'no' }, undefined],
   ['no-appendfsync-on-rewrite yes', { ...SYNCED, 'no-appendfsync-on-rewrite': 'yes' }, undefined],
+  ['I/O threads', { ...SYNCED, 'io-threads': '4' }, undefined],
+  ["a server that doesn't report io-threads", ALWAYS, undefined],
   ['an empty reply', [], undefined],
   ['an error', new Error('NOPERM'), undefined],
 ])(
@@ -26,6 +29,6 @@ it.each<[string, unknown, string | undefined]>([
       return settings;
     };
     expect(await fetchRunIdIfFsyncAlways(send)).toBe(run);
-    expect(sent).toEqual(['INFO server', 'CONFIG GET *append*']);
+    expect(sent).toEqual(['INFO server', 'CONFIG GET *append*', 'CONFIG GET io-threads']);
   },
 );

@@ -34,9 +34,11 @@ local function was_loaded(server, record, client)
   return has_other_id and (server.own_id ~= nil or not server.has_witness)
 end
 
--- Whether this process has loaded every write of its predecessor (part/witness.lua).
+-- Whether this process has loaded every lock of its predecessor (part/witness.lua). A predecessor that stopped during a grace
+-- period was still missing some.
 local function has_intact_aof(server, record)
-  return server.is_synced and redis.pcall('GET', KEYS[2]) == record.previous_id and not server.was_promoted
+  return server.is_synced and not server.was_promoted and record.until_ms == 0
+    and redis.pcall('GET', KEYS[2]) == record.previous_id
 end
 
 -- Whether this process has kept its data, but another has been the master in between. That needs no resync: the other

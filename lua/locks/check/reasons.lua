@@ -68,9 +68,11 @@ local function lost_slots(server, record, client)
   end
 end
 
--- A record also counts as new if a client without quarantineNewServers has created it.
+-- A server counts as new until it must have been reachable, and until every lock from before its start has expired. That also
+-- applies if a client without quarantineNewServers has created its record.
 local function new_server(server, record, client)
-  local is_new = record.why == '' and (record.since_ms or server.now) < server.started_ms + MAX_START_MS
+  local new_until_ms = server.started_ms + math.max(MAX_START_MS, record.grace_ms)
+  local is_new = record.why == '' and (record.since_ms or server.now) < new_until_ms
   if is_new and client.distrusts_new then
     return since_noticed(server, record, client), 'emptied'
   end

@@ -137,6 +137,18 @@ export const AUDITED_MUTANTS: readonly AuditedMutant[] = [
     breaks: 'one holder',
   },
   {
+    name: 'no new grace period after a crash during one',
+    subject: { scripts: editScripts([' and record.until_ms == 0\n    and', ' and']) },
+    scenario: scenarioOf('one server, appendfsync always and a crash during a grace period', 'small'),
+    breaks: 'holders keep their locks',
+  },
+  {
+    name: 'a server that is only new for 15 minutes, whatever maxTtlMs is',
+    subject: { scripts: editScripts(['math.max(MAX_START_MS, record.grace_ms)', 'MAX_START_MS']) },
+    scenario: scenarioOf('maxTtlMs of half an hour, with quarantineNewServers', 'small'),
+    breaks: 'one holder',
+  },
+  {
     name: 'no drift allowance',
     subject: { safeguards: { drift: false } },
     scenario: scenarioOf('one server, clocks', 'small'),

@@ -29,6 +29,7 @@ export const DEFAULT_DEPLOYMENT: Deployment = {
     identity: 'all',
     clocksMs: [0, -3_000],
     isSynced: false,
+    hasIoThreads: false,
     options: {},
     clientOptions: [],
     neighbours: [],

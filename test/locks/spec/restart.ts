@@ -68,7 +68,7 @@ function changeOf({ record, host }: Server, now: Observation, { last }: Knowledg
   if (isFresh === false || isReplaced) {
     const hasEveryWrite =
       now.isSynced && !now.wasPromoted && previousId !== undefined && now.witness?.aofId === previousId;
-    return hasEveryWrite ? 'reloaded' : 'replaced';
+    return hasEveryWrite && !record.until ? 'reloaded' : 'replaced';
   }
   const wasPromotedAgain =
     record.term?.startsWith(`${now.id}/`) && now.secondId !== '' && now.term !== record.term;
@@ -146,10 +146,11 @@ function reasonsFor(server: Server, now: Observation, knowledge: Knowledge, chan
   const { record, nowMs, client } = server;
   const { last, overlapMs, hasJustReconnected } = knowledge;
   const { quarantinesNewServers } = client;
+  const graceMs = Math.max(client.graceMs, record.grace ?? 0);
   // Holders need half a grace period from the moment at which the server became reachable.
   const sinceReady = (startMs: number) => {
     const readyAtMs = hasJustReconnected ? nowMs : Math.min(nowMs, now.startedAtMs + startMs);
-    return Math.max(now.startedAtMs, readyAtMs - Math.floor(Math.max(client.graceMs, record.grace ?? 0) / 2));
+    return Math.max(now.startedAtMs, readyAtMs - Math.floor(graceMs / 2));
   };
   const isReplaced = change === 'replaced';
   const wasPromotedSince =
@@ -161,7 +162,7 @@ function reasonsFor(server: Server, now: Observation, knowledge: Knowledge, chan
     last.since !== record.since;
   const hasMoved = now.node !== '' && now.node !== record.node;
   const [suspectedMs, suspicion = ''] = suspicionOf(server, now, knowledge) ?? [];
-  const isNew = !record.why && (record.since ?? nowMs) < now.startedAtMs + MAX_START_MS;
+  const isNew = !record.why && (record.since ?? nowMs) < now.startedAtMs + Math.max(MAX_START_MS, graceMs);
   const other = lossFoundByOther(server, now);
   const mustDateStart = datesStart(server) && record.ready !== now.id && !now.wasPromoted;
   const isOnThisProcess = (record.since ?? 0) >= now.startedAtMs - 2_000;

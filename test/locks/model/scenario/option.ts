@@ -93,6 +93,14 @@ export const OPTIONS = {
     small: [1, 1, 0, 1],
     large: [2, 1, 1, 2],
   },
+  'maxTtlMs of half an hour, with quarantineNewServers': {
+    options: { maxTtlMs: 1_800_000, quarantineNewServers: true },
+    despite: { switchedOff: ['witnessed-loss', 'holders-return'] },
+    setup: [HELD, ...Array(2).fill('960000 ms pass'), 'c1 tries to acquire for half an hour', 'c1 is paused'],
+    moves: ['try', 'try very long', 'restart empty', 'wait until a server is no longer new'],
+    small: [1, 1, 0, 1],
+    large: [1, 1, 1, 2],
+  },
   "restart: 'run-id'": {
     options: { restart: 'run-id' },
     setup: [...WARM, HELD],

@@ -31,8 +31,8 @@ const LOCK_CALLS: readonly MoveKind[] = [
 
 export function drawScenario(random: SeededRandom, name: string): Scenario {
   const some = (kinds: readonly MoveKind[], share: number) => kinds.filter(() => random.chance(share));
-  // A hand-over is only due at once in the quiet states that its own scenarios lead to.
-  const calls = CALL_KINDS.filter((kind) => kind !== 'hand over');
+  // A hand-over is only due at once in the quiet states that its own scenarios lead to, and walks never outlast half an hour.
+  const calls = CALL_KINDS.filter((kind) => kind !== 'hand over' && kind !== 'try very long');
   const faults = FAULT_KINDS.filter((kind) => !EXCLUDED.includes(kind));
   const moves = new Set([
     pick(random, LOCK_CALLS),

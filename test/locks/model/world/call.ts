@@ -3,7 +3,7 @@ import type { Settings } from '../../../../src/node-redlock.ts';
 import type { ClientState } from '../machine/client.ts';
 import { NAMES } from '../machine/process.ts';
 import type { Acquisition, Operation } from '../machine/protocol.ts';
-import { GRACE_MS, PERMITS, RETRY_MS } from './assumption.ts';
+import { GRACE_MS, MAX_START_MS, PERMITS, RETRY_MS } from './assumption.ts';
 import { checkHandOver, isFaultFree } from './liveness.ts';
 import { holdOf } from './property.ts';
 import type { Run } from './run.ts';
@@ -119,6 +119,7 @@ function hasResumed({ input, parent }: ClientState): boolean {
 export const CALLS = {
   try: acquire('tries to acquire', {}),
   'try long': acquire('tries to acquire for a minute', { ttlMs: LONG_TTL_MS }),
+  'try very long': acquire('tries to acquire for half an hour', { ttlMs: 2 * MAX_START_MS }),
   'try other': acquire('tries to acquire the other name', { name: OTHER_NAME }),
   'try both': acquire('tries to acquire both names', { name: NAMES.join(' ') }),
   acquire: acquire('acquires', { waitMs: WAIT_MS }),

@@ -8,7 +8,7 @@ import { GRACE_MS, LOADED_KEYS, MAX_START_MS, OLD_MASTER_MS } from './assumption
 import { clockOf, holdersIn, hostKeyOf, hostOf, infoOf, isLockKey, recordKeyOf } from './host.ts';
 import { isOutside, noteOwedLocks } from './invariant.ts';
 import type { Run } from './run.ts';
-import { ownRulesOf } from './setting.ts';
+import { isDurable, ownRulesOf } from './setting.ts';
 import { dependsOnRecords, type Server, type ServerProcess } from './state.ts';
 
 /** The data with which a server comes back: everything, that of its last snapshot, or nothing. */
@@ -43,7 +43,7 @@ export function restart(run: Run, index: number, memory: Memory, isSlow = false)
       : 1_000 * loadedKeys;
   if (state.nowMs - startedAtMs > allowedMs) run.breaks('load-time');
   if (server.oldStopsAtMs !== undefined) run.breaks('old-master-stops');
-  if (setting.isSynced && memory === 'older') run.breaks('aof-intact');
+  if (isDurable(setting) && memory === 'older') run.breaks('aof-intact');
   const data = setting.runner.copy(dataOf(run, index, memory, 'onDisk'), 'aof');
   const started = { data, run: ++state.ids, startedAtMs, loadedKeys, term: 0, wasReplica: false };
   replace(run, index, { ...server.master, ...started });
@@ -149,7 +149,7 @@ export function takeOver(run: Run, index: number): void {
   const links = state.links.map((row) => row[index]!);
   // `witnessed-loss`: only a client that has checked the old server, and is connected to it now, can date its end.
   if (links.some(({ to, hasChecked }) => hasChecked && to !== 'master')) run.breaks('witnessed-loss');
-  if (setting.isSynced && server.successor?.loadedKeys !== 0) run.breaks('aof-intact');
+  if (isDurable(setting) && server.successor?.loadedKeys !== 0) run.breaks('aof-intact');
   for (const [client, { hasChecked, requests, replies }] of links.entries()) {
     const trustsData = ['nothing', 'disk'].includes(setting.rules[client]?.restart ?? '');
     if (!hasChecked || trustsData || requests.length + replies.length > 0) server.strangers |= 1 << client;

@@ -69,6 +69,16 @@ export function infoOf(deployment: Deployment, process: ServerProcess, nowMs: nu
     .join('')}`;
 }
 
+/** Returns the settings that CONFIG GET reports. */
+export function configOf(deployment: Deployment): ReadonlyMap<string, string> {
+  return new Map([
+    ['appendonly', hasAof(deployment) ? 'yes' : 'no'],
+    ['appendfsync', deployment.isSynced ? 'always' : 'everysec'],
+    ['no-appendfsync-on-rewrite', 'no'],
+    ['io-threads', deployment.hasIoThreads ? '4' : '1'],
+  ]);
+}
+
 export function hostOf(
   deployment: Deployment,
   process: ServerProcess,

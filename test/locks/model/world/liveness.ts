@@ -11,7 +11,7 @@ import { entriesOf, holdersIn, isLockKey, timeAfter } from './host.ts';
 import { recordOf } from './invariant.ts';
 import { holdOf, type Property } from './property.ts';
 import { Run } from './run.ts';
-import { allowsClientInfo, neighbourOf, optionsOf } from './setting.ts';
+import { allowsClientInfo, isDurable, neighbourOf, optionsOf } from './setting.ts';
 import type { Server } from './state.ts';
 
 export type Goal =
@@ -466,9 +466,9 @@ function needsGrace({ state, setting }: Run): boolean {
   if (rules.some(({ quarantinesNewServers }) => quarantinesNewServers)) return true;
   if (rules.every(({ restart }) => restart === 'nothing')) return false;
   // Without INFO, a client can't tell which run of the server has synced every write.
-  const isKnownToSync = setting.isSynced && allowsClientInfo(setting);
-  const isDurable = isKnownToSync || rules.every(({ restart }) => restart === 'disk');
-  const isReloaded = isDurable && !state.ledger.hasLoss && state.ids === setting.servers + 1;
+  const isKnownToSync = isDurable(setting) && allowsClientInfo(setting);
+  const isTrusted = isKnownToSync || rules.every(({ restart }) => restart === 'disk');
+  const isReloaded = isTrusted && !state.ledger.hasLoss && state.ids === setting.servers + 1;
   return (
     state.ids > setting.servers && !(isReloaded && state.servers.every(({ master }) => master.term === 0))
   );

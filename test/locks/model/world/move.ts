@@ -1,6 +1,6 @@
 import { NAMES } from '../machine/process.ts';
 import { fieldOf } from '../machine/server.ts';
-import { GRACE_MS, LOCKS_PER_SECOND, OLD_MASTER_MS } from './assumption.ts';
+import { GRACE_MS, LOCKS_PER_SECOND, MAX_START_MS, OLD_MASTER_MS } from './assumption.ts';
 import { CALLS, type Move, type Moves } from './call.ts';
 import {
   crash,
@@ -17,7 +17,7 @@ import {
 import { entriesOf, isLockKey, timeAfter } from './host.ts';
 import { holdOf } from './property.ts';
 import type { Run } from './run.ts';
-import { serverCountOf } from './setting.ts';
+import { isDurable, serverCountOf } from './setting.ts';
 import type { Client, Link, Server } from './state.ts';
 
 const [NAME] = NAMES;
@@ -139,7 +139,7 @@ function restartAfterSilence(run: Run, client: number, server: number): void {
   run.stall(client, server, 'requests');
   run.pass(run.state.nowMs + SILENCE_MS);
   run.dropRequests(client, server);
-  restart(run, server, run.setting.isSynced ? 'none' : 'older');
+  restart(run, server, isDurable(run.setting) ? 'none' : 'older');
   run.stall(client, server, undefined);
 }
 
@@ -208,6 +208,7 @@ const WAITS = {
   'wait long': waits('', () => [12_000]),
   'wait very long': waits('', () => [40_000]),
   'wait for a counter to expire': waits('', () => [301_000]),
+  'wait until a server is no longer new': waits('', () => [MAX_START_MS + 60_000]),
   'wait for a tick': waits(' until a tick', ({ setting }) =>
     [0.4, 0.52, 0.98].map((share) => share * setting.periodMs),
   ),

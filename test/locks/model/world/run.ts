@@ -2,10 +2,11 @@
  * Advances a state: delivers messages, lets time pass, and breaks connections. Unless a connection is stalled, messages
  * take no time, and each connection delivers them in order.
  */
+import { syncsBeforeReply } from '../../../../src/client/appendfsync.ts';
 import type { ClientState } from '../machine/client.ts';
 import type { Input, Request } from '../machine/protocol.ts';
 import { type Assumption, RETURN_WITHIN_MS } from './assumption.ts';
-import { hostKeyOf, hostOf, infoOf, runIdOf } from './host.ts';
+import { configOf, hostKeyOf, hostOf, infoOf, runIdOf } from './host.ts';
 import { checkInvariants, checkScriptCall, isOwedTo, mustFindLoss, mustReturn } from './invariant.ts';
 import { checkHolders, checkReport, checkRevoked, type Violation } from './property.ts';
 import { allowsClientInfo, neighbourOf, type Setting } from './setting.ts';
@@ -239,7 +240,7 @@ export class Run {
         ? replyTo(request, infoOf(setting, process, state.nowMs))
         : replyTo(request, 'NOPERM', true);
     if (request.kind === 'synced-run')
-      return replyTo(request, setting.isSynced && allowsInfo ? runIdOf(process) : '');
+      return replyTo(request, syncsBeforeReply(configOf(setting)) && allowsInfo ? runIdOf(process) : '');
     if (request.kind === 'wait-aof') {
       if (role === 'master') Object.assign(server, { onDisk: process.data, unsynced: [] });
       return replyTo(request, 1);

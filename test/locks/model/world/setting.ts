@@ -40,6 +40,8 @@ export interface Deployment {
   readonly identity: 'all' | 'outside' | 'witness' | 'info' | 'none';
   /** Whether the servers have `appendfsync always`. */
   readonly isSynced: boolean;
+  /** Whether they have I/O threads, and so can reply before a write is in the AOF. */
+  readonly hasIoThreads: boolean;
   readonly options: ProcessSetup['options'];
   /** Further options of each client. */
   readonly clientOptions: readonly ProcessSetup['options'][];
@@ -114,6 +116,11 @@ export function allRulesOf(deployment: Deployment): readonly Rules[] {
 
 export function hasAof({ isSynced, options, clientOptions }: Deployment): boolean {
   return isSynced || [options, ...clientOptions].some(({ waitForDisk }) => waitForDisk === true);
+}
+
+/** Whether the server's replies imply that its AOF has the write. */
+export function isDurable({ isSynced, hasIoThreads }: Deployment): boolean {
+  return isSynced && !hasIoThreads;
 }
 
 /** Whether a client may send INFO itself, as opposed to calling it in a script. */

@@ -150,6 +150,13 @@ describe.skipIf(!oracleAvailable)('a server with appendfsync always (needs redis
     expect(await grantsLocks(server)).toBe(false);
   });
 
+  it('has a grace period after a restart if it has I/O threads', async () => {
+    const server = await start([...ALWAYS, '--io-threads', '2']);
+    await use(locksAt(server));
+    await restart(server);
+    expect(await grantsLocks(server)).toBe(false);
+  });
+
   it('has a grace period if it restarts without appendfsync always', async () => {
     const server = await start(['--appendonly', 'yes']);
     await server.call('CONFIG', 'SET', 'appendfsync', 'always');
