@@ -9,6 +9,32 @@ import { runLocked } from './run.ts';
 const MS_BY_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 const MAX_PAUSE_HOURS = 720;
 
+/** The options of `tidelock/redlock` on which a guarantee depends. */
+function addSafetyOptions(command: Command): Command {
+  return command
+    .option(
+      '--max-ttl <duration>',
+      'the longest TTL of all clients with this prefix, as the option maxTtlMs; without it, a --ttl above 10s can give two holders after a restart',
+      parseDuration,
+    )
+    .option(
+      '--quarantine-new-servers',
+      'give an empty server a grace period, as the option quarantineNewServers does; use it if your Redis has no persistence',
+    )
+    .option('--no-quarantine-new-servers', 'accept that risk, and hide the warning about it')
+    .option('--wait-for-disk', 'only count the lock once it is in the AOF, as the option waitForDisk does')
+    .option(
+      '--tolerate-data-loss <servers>',
+      'enlarge the quorum so that this many servers may lose the lock, as the option tolerate does',
+      parseNumber,
+    )
+    .option(
+      '--clock-rate-bound <fraction>',
+      'the largest clock drift to allow for, as the option clockRateBound (default: 0.005)',
+      parseNumber,
+    );
+}
+
 export function addLockCommand(program: Command): void {
   const command = new LockCommand('lock')
     .copyInheritedSettings(program)
@@ -38,16 +64,11 @@ export function addLockCommand(program: Command): void {
       'release the lock as soon as the command exits, and leave its background processes running',
     )
     .option(
-      '--quarantine-new-servers',
-      'give an empty server a grace period, as the option quarantineNewServers does; use it if your Redis has no persistence',
-    )
-    .option('--no-quarantine-new-servers', 'accept that risk, and hide the warning about it')
-    .option(
       '-q, --quiet',
       'hide the messages that say what tidelock is waiting for; with --no-wait, print nothing if someone else holds the lock',
     );
   program.addCommand(command);
-  addServerOptions(command)
+  addServerOptions(addSafetyOptions(command))
     .addHelpText(
       'after',
       `
@@ -133,6 +154,11 @@ function parseDuration(text: string): number {
   if (amount === undefined)
     throw new InvalidArgumentError('Expected a duration, such as 500ms, 30s, 5m or 1h.');
   return Math.round(Number(amount) * (MS_BY_UNIT[unit] ?? 1));
+}
+
+function parseNumber(text: string): number {
+  if (!/^\d+(\.\d+)?$/.test(text)) throw new InvalidArgumentError('Expected a number, such as 1 or 0.01.');
+  return Number(text);
 }
 
 function parsePauseDuration(text: string): number {

@@ -4,7 +4,12 @@ import { checkInteger } from '../../base/input/option-value.ts';
 import { LockLost, LockUnavailable } from '../../locks/redlock/error.ts';
 import { inspect } from '../../locks/redlock/job/inspect.ts';
 import type { Lock } from '../../locks/redlock/lock.ts';
-import { type LockOptions, MAX_DURATION_MS, MIN_TTL_MS } from '../../locks/redlock/option.ts';
+import {
+  type LockOptions,
+  MAX_DURATION_MS,
+  MIN_TTL_MS,
+  type RedlockOptions,
+} from '../../locks/redlock/option.ts';
 import { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
 import { reportFatalError } from '../terminal/output.ts';
 import { exitCodeOf, onSignals, raiseAtExit, STOP_SIGNALS } from '../terminal/signal.ts';
@@ -18,10 +23,14 @@ import { createLockServers, type ServerOptions } from './server.ts';
 interface RunOptions extends ServerOptions {
   readonly wait?: number | boolean;
   readonly ttl?: number;
+  readonly maxTtl?: number;
   readonly maxHold?: number;
   readonly label?: string;
   readonly leaveBackground?: boolean;
   readonly quarantineNewServers?: boolean;
+  readonly waitForDisk?: boolean;
+  readonly tolerateDataLoss?: number;
+  readonly clockRateBound?: number;
   readonly quiet?: boolean;
 }
 
@@ -34,17 +43,12 @@ export async function runLocked(
   commandLine: readonly string[],
   options: RunOptions,
 ): Promise<void> {
-  const { prefix, ttl, maxHold, label, quarantineNewServers, quiet, wait } = options;
+  const { maxHold, quiet, wait } = options;
   if (maxHold !== undefined) checkInteger('maxHoldMs', maxHold, MIN_TTL_MS, MAX_DURATION_MS);
   const servers = createLockServers(options);
   const locks = new QuorumLocks(
     servers.map(({ instance }) => instance),
-    {
-      prefix,
-      ...(label !== undefined && { label }),
-      ...(ttl !== undefined && { ttlMs: ttl }),
-      ...(quarantineNewServers !== undefined && { quarantineNewServers }),
-    },
+    toRedlockOptions(options),
     { api: 'command' },
   );
   // cron mails any output, so a run that is skipped must not even print a warning.
@@ -85,6 +89,21 @@ export async function runLocked(
     for (const server of servers) server.close();
     stopListening();
   }
+}
+
+function toRedlockOptions(options: RunOptions): RedlockOptions {
+  const { prefix, label, ttl, maxTtl, quarantineNewServers, waitForDisk, tolerateDataLoss, clockRateBound } =
+    options;
+  return {
+    prefix,
+    ...(label !== undefined && { label }),
+    ...(ttl !== undefined && { ttlMs: ttl }),
+    ...(maxTtl !== undefined && { maxTtlMs: maxTtl }),
+    ...(quarantineNewServers !== undefined && { quarantineNewServers }),
+    ...(waitForDisk !== undefined && { waitForDisk }),
+    ...(tolerateDataLoss !== undefined && { tolerate: { dataLoss: tolerateDataLoss } }),
+    ...(clockRateBound !== undefined && { clockRateBound }),
+  };
 }
 
 async function acquire(

@@ -9,6 +9,7 @@ import { createEvaluateOnFormerMaster } from '../../client/former-master.ts';
 import type { Instance } from '../../client/instance.ts';
 import { rawTransport } from '../../client/transport/raw.ts';
 import { createEvaluate } from '../../client/transport/sender.ts';
+import { createEvaluateOnDisk, withSingleConnection } from '../../client/wait-aof.ts';
 import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
 import { hostOf, parseServerOption, type ServerUrl } from '../data/server-url.ts';
 import { parseSentinelUrl, Sentinels } from './sentinel.ts';
@@ -48,6 +49,7 @@ export class LockServer {
   #onReconnect = (): void => {};
   #reconnectTimer: NodeJS.Timeout | undefined;
   #hasLostConnection = false;
+  #replacedConnectionCount = 0;
   #isClosed = false;
 
   /** @param sentinels finds the server, in which case the address in `url` is ignored */
@@ -59,10 +61,19 @@ export class LockServer {
       (command) => this.call(command),
       () => this.#connections.get(url.displayAddress) ?? this,
     );
+    const evaluate = createEvaluate(transport);
     this.instance = {
       name: url.displayAddress,
       host: () => sentinels?.host ?? hostOf(url),
-      evaluate: createEvaluate(transport),
+      evaluate,
+      evaluateOnDisk: createEvaluateOnDisk({
+        withConnection: withSingleConnection({
+          evaluate,
+          send: (command) => this.#callUnlessCluster(command),
+        }),
+        onLost: () => {},
+        countHandoffs: () => this.#replacedConnectionCount,
+      }),
       ...(sentinels && {
         sentinel: 'follows',
         evaluateOnFormerMaster: createEvaluateOnFormerMaster(
@@ -119,6 +130,12 @@ export class LockServer {
     for (const remote of this.#connections.values()) remote.close();
   }
 
+  /** After a redirection, WAITAOF would go to a node that hasn't run the script. */
+  async #callUnlessCluster(command: readonly string[]): Promise<unknown> {
+    if (this.#connections.size > 1) throw new Error("--wait-for-disk doesn't work on a cluster");
+    return this.call(command);
+  }
+
   #enqueue<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#requestQueue.then(work);
     this.#requestQueue = result.catch(() => {});
@@ -158,6 +175,7 @@ export class LockServer {
     const known = this.#connections.get(node);
     if (known?.isOpen() === true) return known;
     this.#hasLostConnection ||= known !== undefined;
+    if (known !== undefined) this.#replacedConnectionCount++;
     const remote = await (this.#sentinels?.connectToMaster(signal) ??
       connect(this.#urlOf(node), this.#tls, signal));
     this.#connections.set(node, remote);

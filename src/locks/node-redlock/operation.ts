@@ -82,7 +82,7 @@ export class Operation implements RetryPolicy {
   }
 
   async acquire(duration: number, given: Settings | undefined): Promise<Lock> {
-    checkDuration(duration);
+    checkDuration(duration, this.#settings);
     if (this.#sortedResources.length === 0) return this.#createEmptyLock('', duration, given);
     if (this.#quorum.isCrossSlot(this.#sortedResources))
       throw createNoQuorumError(
@@ -239,7 +239,7 @@ export class Operation implements RetryPolicy {
   }
 
   async extend(lock: Lock, duration: number): Promise<Lock> {
-    checkDuration(duration);
+    checkDuration(duration, this.#settings);
     const held = this.#findHeldLock(lock);
     for (let retries = maxRetriesOf(this.#settings); ; ) {
       if (lock.expiration < this.#world.nowMs()) throw createAlreadyExpiredError(held?.lossRecord?.loss);
@@ -409,8 +409,13 @@ export class Operation implements RetryPolicy {
   }
 }
 
-export function checkDuration(duration: number): void {
+export function checkDuration(duration: number, { maxTtlMs }: Settings = {}): void {
   if (!Number.isSafeInteger(duration)) throw new Error('Duration must be an integer value in milliseconds.');
   if (duration < MIN_TTL_MS)
     throw new ExecutionError(`Duration must be at least ${MIN_TTL_MS} milliseconds, got ${duration}.`, []);
+  // Callers take an ExecutionError for a busy lock, and would skip their work forever.
+  if (duration > (maxTtlMs ?? duration))
+    throw new RangeError(
+      `Duration must be at most maxTtlMs, ${maxTtlMs}, got ${duration}. Use a shorter duration, and let using() extend the lock.`,
+    );
 }

@@ -45,7 +45,7 @@ import { RoundRunner } from '../redlock/voting/round-runner.ts';
 import { verdictOf } from '../redlock/voting/verdict.ts';
 import type { Client } from './error.ts';
 import { type Lock as DropInLock, parseLockValue } from './lock.ts';
-import type { FullSettings } from './settings.ts';
+import { type FullSettings, isSameQuorum, pickSafetyOptions } from './settings.ts';
 import { ShardCheck } from './shard-check.ts';
 
 const DEFAULT_PREFIX = 'tidelock:';
@@ -76,7 +76,7 @@ export class PlainQuorum {
     settings: FullSettings,
     { options, safeguardOverrides }: LabOverrides,
   ) {
-    const { driftFactor, db, restart, quarantineNewServers, tidelockPrefix = DEFAULT_PREFIX } = settings;
+    const { driftFactor, db, tidelockPrefix = DEFAULT_PREFIX } = settings;
     const world = worldOfClients(clients);
     const instances = toInstances(clients.map(lockClientOf));
     this.clients = clients;
@@ -90,8 +90,7 @@ export class PlainQuorum {
         // redlock asks all servers at once, and old clients would split the votes with a quorum that is asked first.
         spareAfterMs: 0,
         clockRateBound: Math.min(Math.max(driftFactor / 2, 0), MAX_CLOCK_RATE_BOUND),
-        ...(restart !== undefined && { restart }),
-        ...(quarantineNewServers !== undefined && { quarantineNewServers }),
+        ...pickSafetyOptions(settings),
         ...(world !== undefined && { world }),
         ...options,
       },
@@ -293,20 +292,10 @@ export class PlainQuorum {
   }
 }
 
-/** The settings that a quorum depends on. The others can differ from call to call. */
-type QuorumSettings = {
-  readonly [Name in
-    | 'driftFactor'
-    | 'db'
-    | 'restart'
-    | 'quarantineNewServers'
-    | 'tidelockPrefix']: FullSettings[Name];
-};
-
 /** A trie with one level for each client, so that an entry is collected with any of its clients. */
 interface QuorumCacheNode {
   readonly next: WeakMap<object, QuorumCacheNode>;
-  readonly quorums: (QuorumSettings & { readonly quorum: PlainQuorum })[];
+  readonly quorums: { readonly settings: FullSettings; readonly quorum: PlainQuorum }[];
 }
 
 const quorumCache: QuorumCacheNode = { next: new WeakMap(), quorums: [] };
@@ -321,19 +310,9 @@ export function getSharedQuorum(
   if (isCloudflareWorker()) return new PlainQuorum([...clients], settings, overrides ?? {});
   let node = quorumCache;
   for (const client of clients) node = node.next.get(client) ?? addQuorumCacheNode(node, client);
-  const { driftFactor, db, restart, quarantineNewServers, tidelockPrefix } = settings;
-  for (let i = 0; i < node.quorums.length; i++) {
-    const entry = node.quorums[i]!;
-    const isSame = entry.driftFactor === driftFactor && entry.db === db && entry.restart === restart;
-    if (
-      isSame &&
-      entry.quarantineNewServers === quarantineNewServers &&
-      entry.tidelockPrefix === tidelockPrefix
-    )
-      return entry.quorum;
-  }
+  for (const entry of node.quorums) if (isSameQuorum(entry.settings, settings)) return entry.quorum;
   const quorum = new PlainQuorum([...clients], settings, overrides ?? {});
-  node.quorums.push({ driftFactor, db, restart, quarantineNewServers, tidelockPrefix, quorum });
+  node.quorums.push({ settings: { ...settings }, quorum });
   return quorum;
 }
 

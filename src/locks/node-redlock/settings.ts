@@ -1,8 +1,23 @@
 /** The settings of the drop-in for `redlock`, with that package's defaults. */
 import { checkPrefix, type RedlockOptions } from '../redlock/option.ts';
 
+/** The options of `tidelock/redlock` on which a guarantee depends. `driftFactor` stands for `clockRateBound`. */
+const SAFETY_OPTION_NAMES = [
+  'restart',
+  'quarantineNewServers',
+  'maxTtlMs',
+  'tolerate',
+  'waitForDisk',
+] as const;
+
+type SafetyOptions = Pick<RedlockOptions, (typeof SAFETY_OPTION_NAMES)[number]>;
+
 /** Settings for a `Redlock`, or for one call. */
-export interface Settings extends Pick<RedlockOptions, 'restart' | 'quarantineNewServers' | 'label'> {
+export interface Settings
+  extends Pick<
+    RedlockOptions,
+    'restart' | 'quarantineNewServers' | 'maxTtlMs' | 'tolerate' | 'waitForDisk' | 'label'
+  > {
   /**
    * The fraction of a lock's duration that is subtracted for clock drift.
    * @defaultValue `0.01`
@@ -82,11 +97,7 @@ export function initialSettings(given: Settings | undefined): FullSettings {
 export function withSettings(base: FullSettings, given: Settings | undefined): FullSettings {
   if (given === undefined || given === null || given === base) return base;
   const numberOf = (value: unknown, fallback: number) => (typeof value === 'number' ? value : fallback);
-  const {
-    restart = base.restart,
-    quarantineNewServers = base.quarantineNewServers,
-    label = base.label,
-  } = given;
+  const { label = base.label } = given;
   return {
     driftFactor: numberOf(given.driftFactor, base.driftFactor),
     retryCount: numberOf(given.retryCount, base.retryCount),
@@ -99,10 +110,31 @@ export function withSettings(base: FullSettings, given: Settings | undefined): F
     ...(base.db !== undefined && { db: base.db }),
     ...(base.tidelockPrefix !== undefined && { tidelockPrefix: base.tidelockPrefix }),
     ...((given.allowShardingProxy ?? base.allowShardingProxy) === true && { allowShardingProxy: true }),
-    ...(restart !== undefined && { restart }),
-    ...(quarantineNewServers !== undefined && { quarantineNewServers }),
+    ...pickSafetyOptions(base),
+    ...pickSafetyOptions(given),
     ...(typeof label === 'string' && { label }),
   };
+}
+
+/** Returns those that are set. */
+export function pickSafetyOptions(settings: Settings): SafetyOptions {
+  const options: Record<string, unknown> = {};
+  for (const name of SAFETY_OPTION_NAMES) if (settings[name] !== undefined) options[name] = settings[name];
+  return options;
+}
+
+/** Whether calls with these settings can share their locks' state. This runs for every call, so it has no loop. */
+export function isSameQuorum(a: FullSettings, b: FullSettings): boolean {
+  return (
+    a.driftFactor === b.driftFactor &&
+    a.db === b.db &&
+    a.tidelockPrefix === b.tidelockPrefix &&
+    a.restart === b.restart &&
+    a.quarantineNewServers === b.quarantineNewServers &&
+    a.maxTtlMs === b.maxTtlMs &&
+    a.waitForDisk === b.waitForDisk &&
+    (a.tolerate?.dataLoss ?? a.tolerate?.amnesia) === (b.tolerate?.dataLoss ?? b.tolerate?.amnesia)
+  );
 }
 
 export function maxRetriesOf({ retryCount }: FullSettings): number {

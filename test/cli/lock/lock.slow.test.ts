@@ -6,6 +6,7 @@ import { ReplicaSet } from '../../../src/embedded/topology/replica-set.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { buildCommandLine } from '../../support/cli/command-line.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { until } from '../../support/until.ts';
 
 const cli = await buildCommandLine();
@@ -41,6 +42,29 @@ it('tidelock lock prints who holds the lock, gives the command its fencing token
   await held.release();
   const { code, stdout } = await running.waitForExit();
   expect([code, Number(stdout) > held.token, await locks.inspect('job')]).toEqual([7, true, undefined]);
+});
+
+it.each([
+  [['--ttl', '30s', '--max-ttl', '20s'], 'at most maxTtlMs, 20000'],
+  [['--clock-rate-bound', '0.5'], 'clockRateBound'],
+  [['--tolerate-data-loss', '1'], 'tolerate.dataLoss'],
+  [['--tolerate-data-loss', 'one'], 'Expected a number'],
+  [['--wait-for-disk', '--no-wait'], 'appendonly'],
+])("doesn't run the command if %j can't be met", async (flags, message) => {
+  const { code, stdout, stderr } = await cli.run(lock(...flags, ...node('console.log(1)')));
+  expect([code === 0, stdout, stderr]).toEqual([false, '', expect.stringContaining(message)]);
+});
+
+it('with --wait-for-disk, only runs the command after WAITAOF', async () => {
+  const durable = await Engine.open({
+    dir: createTemporaryDirectory(),
+    appendonly: true,
+    config: { appendfsync: 'always' },
+  });
+  onTestFinished(() => durable.close());
+  const args = ['lock', 'job', '--url', (await durable.listen()).url, '--wait-for-disk', ...node('')];
+  expect(await cli.run(args)).toMatchObject({ code: 0 });
+  expect(durable.call('INFO', 'commandstats')).toContain('cmdstat_waitaof');
 });
 
 it('prints nothing for a run that --no-wait --quiet skips, but still warns if it runs, and reports an outage', async () => {

@@ -195,7 +195,7 @@ describe.skipIf(!clusterAvailable)('on real servers (needs redis-server and redi
     await servers[0]?.kill();
     await servers[0]?.restart();
     await client.ping();
-    await expect(new Native([client]).tryAcquire('a')).rejects.toThrow('has lost its data');
+    await expect(new Native([client]).tryAcquire('a')).rejects.toThrow('is new or was emptied');
   });
 });
 

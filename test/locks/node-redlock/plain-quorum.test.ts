@@ -51,6 +51,33 @@ it('an object keeps its own driftFactor', async () => {
   expect(expiration - trueClock.nowMs()).toBe(898);
 });
 
+it('an object keeps its own maxTtlMs, which limits its durations and sets its grace period', async () => {
+  const { trueClock, node, create } = await afterObjectWith({});
+  const redlock = create({ maxTtlMs: 30_000 });
+  await expect(redlock.acquire(['b'], 30_001)).rejects.toThrow(RangeError);
+  await expect((await redlock.acquire(['b'], 30_000)).extend(30_001)).rejects.toThrow(
+    'at most maxTtlMs, 30000',
+  );
+  node.restartWith('kept');
+  await advanceTime(trueClock, 25_000, 1_000);
+  expect(await getsLockAtOnce(redlock)).toBe(false);
+});
+
+it.each([
+  [{}, true],
+  [{ tolerate: { dataLoss: 1 } }, false],
+])('an object with %j gets a lock from two of three servers: %s', async (settings, gets) => {
+  const { nodes, create } = await afterObjectWith({ restart: 'nothing' });
+  await create({ restart: 'nothing' }, 3).acquire(['warm'], 1_000);
+  nodes[2]!.engine.call('SET', 'a', 'another holder');
+  expect(await getsLockAtOnce(create({ restart: 'nothing', ...settings }, 3))).toBe(gets);
+});
+
+it('an object keeps its own waitForDisk, which fails without an AOF', async () => {
+  const { create } = await afterObjectWith({});
+  expect(await getsLockAtOnce(create({ waitForDisk: true }))).toBe(false);
+});
+
 it('an object keeps its own db', async () => {
   const { node, create } = await afterObjectWith({ db: 1 });
   await create({ db: 0 }).acquire(['a'], 1_000);

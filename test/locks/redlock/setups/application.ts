@@ -66,7 +66,7 @@ export async function startApplication(
   const { options = {} } = optionOf(setup);
   if (setup.api === 'drop-in') {
     const redlock = isRedlock5 ? new Redlock5(clients as ioredis6.Redis[]) : new DropIn(clients, options);
-    return { get, using: usingOf(redlock as DropIn) };
+    return { get, using: usingOf(redlock as DropIn, options.maxTtlMs) };
   }
   const locks = new Redlock(clients, options);
   defer(() => locks.close({ timeoutMs: 0 }));
@@ -75,8 +75,9 @@ export async function startApplication(
   return { get, using, locks };
 }
 
-function usingOf(redlock: DropIn): Application['using'] {
-  return (name, { ttlMs, waitMs }, work) => {
+function usingOf(redlock: DropIn, maxTtlMs: number | undefined): Application['using'] {
+  return (name, { ttlMs: wantedMs, waitMs }, work) => {
+    const ttlMs = Math.min(wantedMs, maxTtlMs ?? wantedMs);
     const retries = { retryCount: waitMs / RETRY_DELAY_MS, retryDelay: RETRY_DELAY_MS, retryJitter: 0 };
     return redlock.using(
       [name],

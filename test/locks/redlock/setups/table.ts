@@ -91,10 +91,6 @@ export const IMPOSSIBLE: readonly (readonly [Pattern, why: string])[] = [
   ],
   [{ api: ['GLIDE'], deployment: ['Sentinel', ...PROXIES] }, 'GLIDE supports neither Sentinel nor twemproxy'],
   [
-    { api: ['drop-in'], option: ['maxTtlMs', 'waitForDisk', 'tolerate'] },
-    'the drop-in has no `maxTtlMs`, `waitForDisk` or `tolerate`',
-  ],
-  [
     { option: ['tolerate'], deployment: allBut('deployment', 'three servers') },
     '`tolerate` needs several servers',
   ],
