@@ -83,7 +83,7 @@ export class Redlock {
    * @example
    * ```ts
    * const urls = ['redis://cache-a:6379', 'redis://cache-b:6379', 'redis://cache-c:6379'];
-   * const locks = new Redlock(urls.map((url) => new Redis(url)), { ttlMs: 30_000 });
+   * const locks = new Redlock(urls.map((url) => new Redis(url)), { ttlMs: 5_000 });
    * ```
    */
   constructor(clients: readonly LockClient[], options: RedlockOptions = {}) {

@@ -7,7 +7,7 @@ local function is_info_forbidden(server)
   return string.find(message, 'NOPERM') or string.find(message, 'no permissions') or string.find(message, "can't run this")
 end
 
--- Returns the traits, separated by commas, or nil if there is none. A field that INFO lacks gives no trait.
+-- Returns the traits, separated by commas, or nil if there is none.
 local function traits_of(server)
   local traits = {}
   local function note(name, applies)
@@ -15,12 +15,18 @@ local function traits_of(server)
       table.insert(traits, name)
     end
   end
-  local replicas = tonumber(fact(server, 'replication', 'connected_slaves'))
-  note('no-info', is_info_forbidden(server))
-  note('no-aof', fact(server, 'persistence', 'aof_enabled') == '0')
-  note('no-replica', replicas == 0)
+  -- Unlike `fact`, this also reads an INFO that has no run ID.
+  local function field(section, name)
+    return info_field(info(section), name) or info_field(server.client_info, name)
+  end
+  local is_forbidden = is_info_forbidden(server)
+  local replicas = tonumber(field('replication', 'connected_slaves')) or 0
+  note('no-info', is_forbidden)
+  -- Upstash always persists its data, but reports no AOF.
+  note('no-aof', not is_forbidden and field('persistence', 'aof_enabled') ~= '1' and not field('server', 'upstash_version'))
+  note('replica', replicas > 0)
   -- Redis only counts its good replicas while `min-replicas-to-write` is in effect.
-  note('no-min-replicas', (replicas or 0) >= 2 and not fact(server, 'replication', 'min_slaves_good_slaves'))
-  note('engine', fact(server, 'server', 'redis_build_id') == 'tidelock')
+  note('no-min-replicas', replicas >= 2 and not field('replication', 'min_slaves_good_slaves'))
+  note('engine', field('server', 'redis_build_id') == 'tidelock')
   return traits[1] and table.concat(traits, ',')
 end

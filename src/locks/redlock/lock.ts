@@ -145,7 +145,7 @@ export class Lock {
    * @example
    * ```ts
    * for (const batch of batches) {
-   *   await lock.extend(30_000);
+   *   await lock.extend(10_000);
    *   await importBatch(batch);
    * }
    * ```
@@ -188,6 +188,7 @@ export class Lock {
    * @throws RangeError for a read lock, and for a lock that was re-acquired with `reentrant`.
    * @example
    * ```ts
+   * // The TTL must cover the time in the queue. Above 10 s or maxTtlMs, a restart of Redis can end the lock early.
    * await queue.add('export', { ticket: await lock.transfer({ ttlMs: 60_000 }) });
    * ```
    */

@@ -20,11 +20,13 @@ import type { LockTelemetry } from './telemetry/event-reporter.ts';
  *
  * - `'record'` detects restarts, failovers and slot migrations, at almost no cost.
  * - `'run-id'` also compares the server's run ID in every call, which costs the server about 16 µs.
- * - `'disk'` only detects the loss of all data. Use it for servers that never lose a write.
- * - `'nothing'` never pauses, and sends nothing in the background unless you use a lock's `signal`. Use it if two holders
- *   would only waste work, if {@link transactionFence} guards all your writes, or together with `tolerate: { dataLoss }`.
+ * - `'disk'` only detects the loss of all data. Use it for servers that never lose a write. With I/O threads, that needs
+ *   `waitForDisk`.
+ * - `'nothing'` doesn't pause, unless you set `quarantineNewServers`, and sends nothing in the background unless you use a lock's
+ *   `signal`. Use it if two holders would only waste work, if {@link transactionFence} guards all your writes, or together with
+ *   `tolerate: { dataLoss }`.
  *
- * Fencing tokens keep increasing with each of them.
+ * With the last two, fencing tokens can go back after data loss, if the server's clock has gone back by more than its downtime.
  */
 export type RestartSign = 'record' | 'run-id' | 'disk' | 'nothing';
 
@@ -54,7 +56,8 @@ export interface Backoff {
 export interface LockOptions {
   /**
    * How long the lock lasts unless it is renewed, in milliseconds. If your process dies, others wait up to this long.
-   * It must be an integer of at least 5.
+   * It must be an integer of at least 5. One holder is only guaranteed up to 10 seconds, or up to `maxTtlMs` if you set that.
+   * A longer lock can get a second holder when Redis restarts.
    * @defaultValue `10_000`, or `maxTtlMs` if that is lower
    */
   readonly ttlMs?: number;
@@ -99,6 +102,9 @@ export interface LockOptions {
    * Lets a `using` callback acquire its own lock again instead of waiting for itself. Set it in both the outer and the
    * inner call. The inner lock has the same fencing token. If the outer callback has lost its lock, the inner call throws
    * {@link LockLost}. This also works after an `await`.
+   *
+   * Everything in the callback's async context counts as the holder. Job queues such as p-queue 9 pass that context on to
+   * unrelated jobs, so wrap each job in `AsyncResource.bind`.
    * @defaultValue `false`
    */
   readonly reentrant?: boolean;
@@ -174,8 +180,8 @@ export interface RedlockOptions
    */
   readonly restart?: RestartSign;
   /**
-   * Gives a server that has no lock data a grace period from the first request, unless it has been running for 15 minutes.
-   * Such a server is either new or has restarted without its data, and a process that has never used it can't tell which.
+   * Gives a server that has no lock data a grace period from the first request, unless it has been running for 15 minutes,
+   * or for `maxTtlMs` if that is longer. Such a server is either new or has restarted without its data, and a process that has never used it can't tell which.
    * Turn this on in production if your Redis has no persistence. It is off by default, because a fresh server then grants
    * no lock for 10 seconds, which slows down tests. Set it to `false` to accept the risk, and hide the warning about it.
    * @defaultValue `false`
@@ -193,11 +199,11 @@ export interface RedlockOptions
    */
   readonly waitForDisk?: boolean;
   /**
-   * Limits all TTLs, and sets the grace period after a restart or data loss to the same length, in milliseconds. A lock
-   * then survives a restart even if its holder is frozen or cut off. If the server can restart without its data, also
-   * set `quarantineNewServers`. Give all clients the same value.
+   * Limits all TTLs, and sets the grace period after a restart or data loss to the same length, in milliseconds. Set
+   * it to guarantee one holder with a TTL above 10 seconds. If the server can restart without its data, also set
+   * `quarantineNewServers`. Give all clients the same value.
    *
-   * Without it, any TTL is allowed and the grace period is 10 seconds. A lock with a longer TTL survives if its holder
+   * Without it, any TTL is allowed and the grace period is 10 seconds. A lock with a longer TTL only survives if its holder
    * reaches the server within 5 seconds of its return.
    * @defaultValue No limit
    */

@@ -244,7 +244,7 @@ describe('clients with different values of maxTtlMs', () => {
     await advanceTime(trueClock, 12_000, 1_000);
     node.reconnect();
     await warmedUp(witness);
-    await expect(pod({ maxTtlMs: 60_000 }).tryAcquire('job')).rejects.toThrow('has lost its data');
+    await expect(pod({ maxTtlMs: 60_000 }).tryAcquire('job')).rejects.toThrow('is new or was emptied');
   });
 
   it.each([

@@ -88,7 +88,7 @@ describe.each(TARGET_NAMES as TargetName[])('on a server like %s', (like) => {
     await rival.using('job', () => {});
     await holder.acquire('job');
     replace(createCachingEngine({ like }));
-    await expect(rival.tryAcquire('job')).rejects.toThrow('has lost its data');
+    await expect(rival.tryAcquire('job')).rejects.toThrow('is new or was emptied');
   });
 });
 

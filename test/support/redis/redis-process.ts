@@ -12,7 +12,7 @@ export type ServerProgram = ServerName | 'kvrocks';
 
 export class RedisProcess {
   readonly port: number;
-  readonly #dir: string;
+  readonly dir: string;
   readonly #args: readonly string[];
   readonly #program: ServerProgram | undefined;
   #oracle: Pick<GuardedServer, 'pid' | 'stop'> | undefined;
@@ -26,7 +26,7 @@ export class RedisProcess {
   ) {
     this.#program = program;
     this.port = port;
-    this.#dir = dir;
+    this.dir = dir;
     this.#args = args;
   }
 
@@ -67,7 +67,7 @@ export class RedisProcess {
   /** Restarts the server with the data on its disk. */
   async restart(moreArgs: readonly string[] = []): Promise<void> {
     await this.kill();
-    const [port, dir, server, args] = [this.port, this.#dir, this.#program, [...this.#args, ...moreArgs]];
+    const [port, dir, server, args] = [this.port, this.dir, this.#program, [...this.#args, ...moreArgs]];
     if (server !== 'kvrocks') {
       this.#oracle = await requireOracle(args, { port, dir, ...(server !== undefined && { server }) });
       return;
@@ -96,8 +96,8 @@ export class RedisProcess {
   /** Starts it again without data. A cluster node keeps its configuration. */
   async restartEmpty(moreArgs: readonly string[] = []): Promise<void> {
     await this.kill();
-    for (const name of readdirSync(this.#dir))
-      if (name !== 'nodes.conf') rmSync(join(this.#dir, name), { recursive: true, force: true });
+    for (const name of readdirSync(this.dir))
+      if (name !== 'nodes.conf') rmSync(join(this.dir, name), { recursive: true, force: true });
     await this.restart(moreArgs);
   }
 
@@ -128,7 +128,7 @@ export class RedisProcess {
 
   async stop(): Promise<void> {
     await this.kill();
-    rmSync(this.#dir, { recursive: true, force: true });
+    rmSync(this.dir, { recursive: true, force: true });
   }
 
   #signal(name: 'SIGSTOP' | 'SIGCONT'): void {

@@ -56,7 +56,7 @@ export async function startSentinelSetup(): Promise<SentinelSetup> {
 }
 
 /** By default, it waits so long that it never mistakes a slow master for a failed one. */
-export async function startSentinel(masterPort: number, downAfterMs = 60_000): Promise<Sentinel> {
+export async function startSentinel(masterPort: number, downAfterMs = 60_000, quorum = 2): Promise<Sentinel> {
   const port = await freePort();
   const dir = mkdtempSync(join(tmpdir(), 'tidelock-sentinel-'));
   const config = join(dir, 'sentinel.conf');
@@ -64,7 +64,7 @@ export async function startSentinel(masterPort: number, downAfterMs = 60_000): P
     `port ${port}`,
     'bind 127.0.0.1',
     `dir ${dir}`,
-    `sentinel monitor ${MASTER_NAME} 127.0.0.1 ${masterPort} 2`,
+    `sentinel monitor ${MASTER_NAME} 127.0.0.1 ${masterPort} ${quorum}`,
     `sentinel down-after-milliseconds ${MASTER_NAME} ${downAfterMs}`,
     `sentinel failover-timeout ${MASTER_NAME} 3000`,
   ];

@@ -9,9 +9,10 @@ export class TcpProxy {
       this.#textToDrop = undefined;
       client.destroy();
     });
-    pipeBothWays(client, server, this.#sockets);
+    pipeBothWays(client, server, this.#sockets, () => this.#isPartitioned(client.remoteAddress));
   });
   #textToDrop: string | undefined;
+  #isPartitioned = (_clientAddress: string | undefined) => false;
   readonly #sockets = new Set<Socket>();
   /** The port to which new connections go. */
   target: number;
@@ -45,6 +46,11 @@ export class TcpProxy {
     for (const socket of this.#sockets) socket.pause();
   }
 
+  /** From now on, discards the traffic of old and new connections without closing them. @param from only for clients at this address */
+  partition(from?: string): void {
+    this.#isPartitioned = (clientAddress) => from === undefined || clientAddress === from;
+  }
+
   unblockTraffic(): void {
     for (const socket of this.#sockets) socket.resume();
   }
@@ -55,18 +61,23 @@ export class TcpProxy {
   }
 }
 
-function pipeBothWays(client: Socket, server: Socket, sockets: Set<Socket>): void {
+function pipeBothWays(
+  client: Socket,
+  server: Socket,
+  sockets: Set<Socket>,
+  isPartitioned: () => boolean,
+): void {
   for (const [from, to] of [
     [client, server],
     [server, client],
   ] as const) {
     sockets.add(from);
     from.setNoDelay(true);
-    from.on('data', (bytes) => to.write(bytes));
+    from.on('data', (bytes) => isPartitioned() || to.write(bytes));
     from.on('error', () => {});
     from.on('close', () => {
       sockets.delete(from);
-      to.destroy();
+      if (!isPartitioned()) to.destroy();
     });
   }
 }

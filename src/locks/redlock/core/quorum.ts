@@ -70,7 +70,7 @@ export function quorumOf(instances: number, tolerate: FaultBudget = {}, votes?: 
   };
 }
 
-/** The majority rule: whether this many instances decide a round. Every count of votes for a lock goes through here. */
+/** The majority rule: whether this many instances decide a round. A `Ballot` only grants or extends a lock through this. */
 export function isQuorum({ votes }: Pick<Quorum, 'votes'>, count: number): boolean {
   return count >= votes;
 }

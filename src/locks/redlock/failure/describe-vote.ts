@@ -5,7 +5,7 @@ const QUARANTINE_CAUSES: Readonly<Record<QuarantineReason, string>> = {
   restarted: 'has restarted',
   promoted: 'has been promoted from a replica',
   moved: 'has taken over this hash slot',
-  emptied: 'has lost its data',
+  emptied: 'is new or was emptied',
   unsure: 'may have restarted or failed over',
 };
 
@@ -23,7 +23,7 @@ export function describeVote(vote: Vote): string {
     case 'lost':
       return "doesn't have this lock";
     case 'amnesiac':
-      return "is new or has lost its data, and hasn't joined the quorum yet";
+      return "is new or was emptied, and hasn't joined the quorum yet";
     case 'quarantined':
       if (vote.isTakingOver)
         return `is taking over from another server, and its grace period lasts ${vote.leftMs} ms more`;

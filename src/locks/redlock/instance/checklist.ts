@@ -14,7 +14,9 @@ export type Api = 'main' | 'drop-in' | 'command';
 /** The parts of a client's options that decide which warnings apply, and what they advise. */
 export interface Checklist {
   readonly api: Api;
-  /** Whether the locks depend on one server's data, and the user hasn't decided on `quarantineNewServers`. */
+  /** The names of all servers of the quorum. */
+  readonly serverNames: readonly string[];
+  /** Whether the user hasn't decided on `quarantineNewServers`. */
   readonly needsPersistence: boolean;
   readonly trustsDisk: boolean;
 }
@@ -32,7 +34,9 @@ interface Item {
   readonly code: string;
   readonly applies: (server: CheckedServer, checklist: Checklist) => boolean;
   /** Continues a sentence that begins with the server's name. */
-  readonly problem: string;
+  readonly problem: (checklist: Checklist) => string;
+  /** Whether a quorum gets one warning for all its servers. */
+  readonly concernsQuorum?: true;
   readonly fix: (server: CheckedServer, checklist: Checklist) => string;
   /** By default, the user turns the warning off in Node. */
   readonly acceptance?: (checklist: Checklist) => string;
@@ -43,38 +47,44 @@ const ADVICE = {
   main: {
     quarantine: 'pass { quarantineNewServers: true } to new Redlock()',
     noQuarantine: 'pass { quarantineNewServers: false } to new Redlock()',
-    longTtl: 'pass { ttlMs: 30_000 }',
+    maxTtl: 'maxTtlMs',
   },
   'drop-in': {
     quarantine: "add quarantineNewServers: true to your Redlock's settings",
     noQuarantine: "add quarantineNewServers: false to your Redlock's settings",
-    longTtl: 'lock for 30_000 ms with automaticExtensionThreshold: 20_000',
+    maxTtl: 'maxTtlMs',
   },
   command: {
     quarantine: 'pass --quarantine-new-servers',
     noQuarantine: 'pass --no-quarantine-new-servers',
-    longTtl: 'pass --ttl 30s',
+    maxTtl: '--max-ttl',
   },
 } satisfies Record<Api, object>;
 
 const ITEMS: readonly Item[] = [
   {
     code: 'TIDELOCK_NO_PERSISTENCE',
-    applies: ({ traits }, { needsPersistence }) =>
-      needsPersistence && traits.includes('no-aof') && traits.includes('no-replica'),
-    problem:
-      'has no AOF and no replica, so it can restart empty and grant a lock that another process still holds',
+    // A master that restarts empty also empties its replicas. But a managed cluster could follow neither piece of advice.
+    applies: ({ traits, isSharded }, { needsPersistence }) =>
+      needsPersistence && traits.includes('no-aof') && !(isSharded && traits.includes('replica')),
+    problem: ({ serverNames }) =>
+      serverNames.length > 1
+        ? "doesn't report an AOF on every server, so they can restart empty together and grant a lock that another process still holds"
+        : 'reports no AOF, so it can restart empty and grant a lock that another process still holds',
+    concernsQuorum: true,
     // On a cluster, the option makes each hash slot wait separately. With restart: 'disk', it doesn't cover an old snapshot.
-    fix: ({ isSharded }, { api, trustsDisk }) =>
-      isSharded || trustsDisk
-        ? `set appendonly yes${isSharded ? ' on every node' : ''}, with a disk that outlives the server`
-        : `${ADVICE[api].quarantine}, which makes a new or emptied server wait for old locks to expire (10 seconds by default)`,
+    fix: ({ isSharded }, { api, trustsDisk }) => {
+      if (!isSharded && !trustsDisk)
+        return `${ADVICE[api].quarantine}, which makes a new or emptied server wait for old locks to expire (10 seconds by default)`;
+      const settings = trustsDisk ? 'appendonly yes, appendfsync always and io-threads 1' : 'appendonly yes';
+      return `set ${settings}${isSharded ? ' on every node' : ''}, with a disk that outlives the server`;
+    },
     acceptance: ({ api }) => ADVICE[api].noQuarantine,
   },
   {
     code: 'TIDELOCK_NO_INFO',
     applies: ({ traits, isUnknown }) => traits.includes('no-info') && !isUnknown,
-    problem:
+    problem: () =>
       "doesn't let your user call INFO, so tidelock can't check its persistence or eviction policy, and can miss a " +
       'restart or failover after which two processes hold the same lock',
     fix: () => 'run ACL SETUSER <your user> +info',
@@ -82,31 +92,35 @@ const ITEMS: readonly Item[] = [
   {
     code: 'TIDELOCK_FAILOVER_DETECTOR',
     applies: ({ instance }) => instance.sentinel === 'stays',
-    problem:
+    problem: () =>
       'has a client without failoverDetector, so your process stays on the old master after a planned failover, ' +
       'where it loses its locks and can get one that another process holds',
-    fix: () => 'pass { failoverDetector: true } to new Redis()',
+    fix: () =>
+      'pass { failoverDetector: true } to new Redis(), and close that client with disconnect(), because quit() keeps ' +
+      'your process running before ioredis 6.2',
   },
   {
     code: 'TIDELOCK_MIN_REPLICAS',
     applies: ({ instance, traits }) => instance.sentinel !== undefined && traits.includes('no-min-replicas'),
-    problem:
+    problem: () =>
       'has several replicas but no min-replicas-to-write, so in a network partition the old and the new master can ' +
       'grant the same lock',
     fix: (_, { api }) =>
-      `set min-replicas-to-write 1 on the master and its replicas, and ${ADVICE[api].longTtl} so that held locks outlast a failover`,
+      'set min-replicas-to-write 1 on the master and its replicas, keep min-replicas-max-lag at 10 or less, and set ' +
+      `${ADVICE[api].maxTtl} to your longest TTL if that is above 10 seconds`,
   },
 ];
 
 /** Returns undefined if the options already accept two holders after data loss. */
 export function createChecklist(
   { restart, quarantineNewServers }: RedlockOptions,
-  isOnlyInstance: boolean,
+  instances: readonly Instance[],
   api: Api = 'main',
 ): Checklist | undefined {
   if (restart === 'nothing') return undefined;
-  const needsPersistence = isOnlyInstance && typeof quarantineNewServers !== 'boolean';
-  return { api, needsPersistence, trustsDisk: restart === 'disk' };
+  const serverNames = instances.map(({ name }) => name).sort();
+  const needsPersistence = typeof quarantineNewServers !== 'boolean';
+  return { api, serverNames, needsPersistence, trustsDisk: restart === 'disk' };
 }
 
 export function warnOfUnsafeSetup(server: CheckedServer, checklist: Checklist): void {
@@ -115,12 +129,14 @@ export function warnOfUnsafeSetup(server: CheckedServer, checklist: Checklist): 
   const { name } = server.instance;
   const host = server.instance.host?.();
   if (!seemsProduction(host, server.traits.includes('engine'))) return;
-  const subject = host === undefined || name.includes(host) ? name : `${name} (${host})`;
-  for (const { code, problem, fix, acceptance } of items) {
+  const { serverNames } = checklist;
+  const ownName = host === undefined || name.includes(host) ? name : `${name} (${host})`;
+  for (const { code, problem, concernsQuorum, fix, acceptance } of items) {
+    const subject = concernsQuorum && serverNames.length > 1 ? serverNames.join(', ') : ownName;
     const accept = acceptance?.(checklist) ?? `add --disable-warning=${code} to NODE_OPTIONS`;
     warnOnce(
       code,
-      `Redis at ${subject} ${problem}. To fix this, ${fix(server, checklist)}. To accept the risk, ${accept}.`,
+      `Redis at ${subject} ${problem(checklist)}. To fix this, ${fix(server, checklist)}. To accept the risk, ${accept}.`,
     );
   }
 }

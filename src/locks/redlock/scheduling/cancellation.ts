@@ -9,7 +9,7 @@ export interface Cancellation {
   readonly isCancelled: boolean;
   /** @throws the signal's abort reason, or an Error if the Redlock has been closed */
   throwIfCancelled(): void;
-  /** Calls back once when the call is cancelled; returns a function that removes the callback. */
+  /** Calls back once, when the call is cancelled or `interrupt` wakes it. Returns a function that removes the callback. */
   onCancel(callback: () => void): () => void;
 }
 

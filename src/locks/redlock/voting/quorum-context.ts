@@ -114,7 +114,7 @@ export function buildContext(
       keyPrefix: safeguards.keyPrefix,
       restartPolicy,
       setup: String(settings.protectedTtlMs),
-      checklist: createChecklist(options, isAlone, safeguards.api),
+      checklist: createChecklist(options, instances, safeguards.api),
       ...forBatchers,
       callPrefixes: instance.isCluster === true ? clusterCallPrefixes : callPrefixes,
       prefix: settings.prefix,

@@ -66,7 +66,7 @@ describe("parsing a lock script's answer as a vote", () => {
     [['held', -1, 6], 'held without a TTL'],
     [['released'], 'already released'],
     [['unrecovered', 5], 'is recovering its fencing counters'],
-    [['amnesiac'], "is new or has lost its data, and hasn't joined the quorum yet"],
+    [['amnesiac'], "is new or was emptied, and hasn't joined the quorum yet"],
     [['quarantined', 40, 'moved'], 'has taken over this hash slot, and its grace period lasts 40 ms more'],
   ])('describes the answer %o in plain words for error messages', (answer, words) => {
     expect(describeVote(parseVote(answer))).toBe(words);

@@ -26,7 +26,7 @@ const [NO_PERSISTENCE, NO_INFO, DETECTOR, MIN_REPLICAS] = [
 
 const running: { stop(): Promise<unknown> }[] = [];
 
-async function startServer(args: readonly string[] = [], replicas = 0): Promise<number> {
+async function startProcess(args: readonly string[], replicas: number): Promise<RedisProcess> {
   const server = await RedisProcess.start(['--repl-diskless-sync-delay', '0', ...args]);
   running.push(server);
   for (let i = 0; i < replicas; i++) await startServer(['--replicaof', LOCAL, String(server.port)]);
@@ -34,20 +34,25 @@ async function startServer(args: readonly string[] = [], replicas = 0): Promise<
     'the replicas to follow',
     async () => (await server.call('INFO', 'replication')).split('state=online').length > replicas,
   );
-  return server.port;
+  return server;
 }
+
+const startServer = async (args: readonly string[] = [], replicas = 0) =>
+  (await startProcess(args, replicas)).port;
 
 /** Returns the port of a sentinel. */
 async function startGroup(replicas: number, args: readonly string[] = []): Promise<number> {
-  const { port, server } = await startSentinel(await startServer(args, replicas));
+  const { port, server } = await startSentinel(await startServer([...AOF, ...args], replicas));
   running.push(server);
   return port;
 }
 
-async function startOneNodeCluster(args: readonly string[] = []): Promise<number> {
+async function startOneNodeCluster(args: readonly string[] = [], replicas = 0): Promise<number> {
   const settings = ['--cluster-enabled', 'yes', '--cluster-announce-ip', LOCAL];
-  const server = await RedisProcess.start([...settings, '--cluster-port', String(await freePort()), ...args]);
-  running.push(server);
+  const server = await startProcess(
+    [...settings, '--cluster-port', String(await freePort()), ...args],
+    replicas,
+  );
   await server.call('CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
   await until('the cluster to form', async () => (await server.call('CLUSTER', 'INFO')).includes('state:ok'));
   return server.port;
@@ -76,6 +81,7 @@ async function startAll() {
     minReplicas: await startGroup(2, ['--min-replicas-to-write', '1']),
     cluster: await startOneNodeCluster(),
     aofCluster: await startOneNodeCluster(AOF),
+    replicatedCluster: await startOneNodeCluster([], 1),
   };
 }
 
@@ -120,6 +126,18 @@ const nodeRedisCluster = (port: number) =>
 const servedEngine = async (host: string) =>
   ioredis({ host, port: Number(new URL((await engine().listen()).url).port) });
 
+/** Imitates a service whose INFO only has these fields, on a client that only runs scripts. */
+function withInfo(...fields: string[]): LockClient {
+  const client = bare();
+  const prelude = `local real = redis
+    local redis = setmetatable({}, { __index = real })
+    function redis.pcall(name, ...)
+      if name == 'INFO' then return '# Server\\r\\n${fields.join('\\r\\n')}\\r\\n' end
+      return real.pcall(name, ...)
+    end\n`;
+  return ({ source }, keys, args) => client.eval(prelude + source, keys.length, ...keys, ...args);
+}
+
 type Environment = Readonly<Record<string, string>>;
 
 function watchWarnings(environment: Environment): readonly { code: string; message: string }[] {
@@ -158,11 +176,16 @@ const SETUPS: readonly (readonly [string, Clients, readonly string[], Row?])[] =
   ["the same with restart: 'nothing'", bare, [], { options: { restart: 'nothing' } }],
   ["the same with restart: 'disk'", bare, [NO_PERSISTENCE], { options: { restart: 'disk' }, advice: 'set appendonly yes' }],
   ['an AOF', () => ioredis({ port: ports.aof }), []],
-  ['a quorum without AOFs', () => ports.others.map((port) => ioredis({ port })), []],
-  ['a managed service with replicas', () => ioredis({ port: ports.managed }), []],
+  ['a quorum without AOFs', () => ports.others.map((port) => ioredis({ port })), [NO_PERSISTENCE], { advice: 'empty together' }],
+  ['a managed service with replicas', () => ioredis({ port: ports.managed }), [NO_PERSISTENCE]],
+  ["an INFO without the AOF's state, as on Azure's Basic tier", () => withInfo('run_id:a1'), [NO_PERSISTENCE]],
+  ['an INFO without a run ID either', () => withInfo('redis_version:6.0.14'), [NO_PERSISTENCE]],
+  ["Upstash's INFO", () => withInfo('upstash_version:1.19.4', 'run_id:a1'), []],
+  ["Upstash's INFO without a run ID", () => withInfo('upstash_version:1.19.4'), []],
 
   ['a cluster without AOF or replica', () => ioredisCluster(ports.cluster), [NO_PERSISTENCE], { advice: 'set appendonly yes on every node' }],
   ['that cluster on node-redis', () => nodeRedisCluster(ports.cluster), [NO_PERSISTENCE], { advice: `(${LOCAL})` }],
+  ['a cluster node with a replica', () => ioredisCluster(ports.replicatedCluster), []],
   ['a cluster with an AOF', () => ioredisCluster(ports.aofCluster), []],
 
   ['a user without INFO', () => asUser('limited'), [NO_INFO], { advice: '+info' }],
@@ -183,6 +206,11 @@ const SETUPS: readonly (readonly [string, Clients, readonly string[], Row?])[] =
   ['a local server without NODE_ENV, as in the quick start', () => bare('localhost'), [], { env: {} }],
   ['a local server on node-redis without NODE_ENV', () => nodeRedis(LOCAL), [], { env: {} }],
   ['a local cluster without NODE_ENV', () => ioredisCluster(ports.cluster), [], { env: {} }],
+  ['a local server with NODE_ENV=prod', bare, [NO_PERSISTENCE], { env: { NODE_ENV: 'prod' } }],
+  ['a local server with NODE_ENV=staging', bare, [NO_PERSISTENCE], { env: { NODE_ENV: 'staging' } }],
+  ['a remote server with NODE_ENV=qa', () => bare(REMOTE), [NO_PERSISTENCE], { env: { NODE_ENV: 'qa' } }],
+  ['a local server with NODE_ENV=local', bare, [], { env: { NODE_ENV: 'local' } }],
+  ['a remote server with NODE_ENV=dev', () => bare(REMOTE), [], { env: { NODE_ENV: 'dev' } }],
   ['a remote server in development', () => bare(REMOTE), [], { env: { NODE_ENV: 'development' } }],
   ['a remote server under Jest or Vitest', () => bare(REMOTE), [], { env: { NODE_ENV: 'test' } }],
   ['a remote server under node --test', () => bare(REMOTE), [], { env: { NODE_TEST_CONTEXT: 'child-v8' } }],
@@ -195,7 +223,7 @@ const SETUPS: readonly (readonly [string, Clients, readonly string[], Row?])[] =
   ['a service that refuses INFO in scripts, on a client that only runs scripts', () => {
     const service = new Engine({ like: 'redis-cloud' });
     return ({ source }, keys, args) => service.call('EVAL', source, keys.length, ...keys, ...args);
-  }, []],
+  }, [NO_PERSISTENCE]],
 ];
 
 let prefixCount = 0;
@@ -240,13 +268,6 @@ describe.runIf(clusterAvailable)('warnings about the setup', () => {
       });
   });
 
-  it('the drop-in gets advice without the options that it lacks', async () => {
-    const warnings = watchWarnings({ NODE_ENV: 'production' });
-    await APIS['the drop-in']([sentinel(ports.twoReplicas, true)], {});
-    expect(warnings[0]?.message).toContain('automaticExtensionThreshold');
-    expect(warnings[0]?.message).not.toContain('ttlMs');
-  });
-
   it('a first lock sends the same requests whether or not it warns', async () => {
     const requestsIn = async (mode: string) => {
       vi.stubEnv('NODE_ENV', mode);
@@ -278,7 +299,7 @@ describe.runIf(clusterAvailable)('warnings about the setup', () => {
     const url = `redis+sentinel://${LOCAL}:${ports.twoReplicas}/${MASTER_NAME}`;
     const args = ['lock', 'job', '--url', url, '-q', '--', process.execPath, '-e', ''];
     const run = (NODE_OPTIONS: string) => cli.run(args, '', { NODE_ENV: 'production', NODE_OPTIONS });
-    expect((await run('')).stderr).toMatch(/TIDELOCK_MIN_REPLICAS.*--ttl 30s/);
+    expect((await run('')).stderr).toMatch(/TIDELOCK_MIN_REPLICAS.*--max-ttl/);
     expect(await run(`--disable-warning=${MIN_REPLICAS}`)).toMatchObject({ code: 0, stderr: '' });
   });
 });
