@@ -19,6 +19,7 @@ const queue = new Queue<{ ticket: string }>('export', {
 
 async function requestExport(): Promise<string> {
   const { ran } = await apiLocks.tryUsing('export:42', async (lock) => {
+    // Nothing renews a ticket, so its TTL must cover the time in the queue. If Redis loses it, the worker takes a new lock.
     const ticket = await lock.transfer({ ttlMs: 600_000 });
     try {
       // Added twice, to show a duplicate delivery.

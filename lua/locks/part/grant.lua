@@ -1,4 +1,5 @@
 -- Exclusive locks. KEYS[first..last] has three keys for each resource: the lock, its counter, and the value's tombstone.
+-- The including script declares `high`, `floor` and `idle_ms` through part/record.lua, and `now_ms` through part/clock.lua.
 --- @include "counter"
 --- @include "holder"
 
