@@ -15,6 +15,8 @@ export type Candidate = readonly [site: string, change: Change];
 /** Above the 7,999 values that `unpack` can return. */
 export const LARGE_COLLECTION_SIZE = 10_000;
 const CALL_REPEAT_COUNT = 100;
+/** The short steps refill a fast token bucket only in part. They are primes, so that few rates give a whole number. */
+const CLOCK_STEPS_MS = [1500, DAY_MS, -5000, 3, 37];
 /** A call may have thousands of keys, fields or arguments. The first few stand for the rest. */
 const MAX_CANDIDATE_KEYS = 20;
 const MAX_CANDIDATE_FIELDS = 12;
@@ -85,7 +87,7 @@ export function* stateChanges(
   const readsClock =
     run.commands.some(({ name }) => name === 'time') ||
     call.args.some((argument) => timestampUnitMsOf(argument, call.nowMs) !== undefined);
-  if (readsClock) for (const ms of [1500, DAY_MS, -5000]) yield [`clock ${ms}`, { kind: 'clock', ms }];
+  if (readsClock) for (const ms of CLOCK_STEPS_MS) yield [`clock ${ms}`, { kind: 'clock', ms }];
   if (run.commands.some(({ isWrite }) => isWrite))
     for (const repeatCount of [1, CALL_REPEAT_COUNT])
       yield [`repeated ${repeatCount}`, { kind: 'repeated', repeatCount }];

@@ -240,7 +240,9 @@ export class InputFinder {
     const tryRepeating = (input: GrowthInput) => {
       const run = this.#probe(input, PROBE_ITEMS);
       if (!this.#endsAlike(run)) return 'fails';
-      return this.#growsFurther(input, run, LOOP_UNITS) ? 'grows' : 'ignored';
+      return this.#growsFurther(input, run, LOOP_UNITS) && !this.#onlyScansCopies(input, run)
+        ? 'grows'
+        : 'ignored';
     };
     // Most scripts ignore further keys and arguments, which one replay shows.
     const both = inputOf(Math.min(1, keys.length), Math.min(1, args.length));
@@ -257,18 +259,30 @@ export class InputFinder {
     return [found === undefined ? both : inputOf(found[0], found[1])];
   }
 
+  /** Repeated keys are added to the database too. If the recorded arguments cause as much work there, SCAN or KEYS found them. */
+  #onlyScansCopies(input: GrowthInput, enlarged: Run): boolean {
+    if (!this.#run.commands.some(readsKeyspace)) return false;
+    this.#enlarge(input, PROBE_ITEMS);
+    const control = this.#scratch.run(this.#call, MAX_STEPS_ON_LARGE_DATA);
+    return countLuaWork(control, LOOP_UNITS) === countLuaWork(enlarged, LOOP_UNITS);
+  }
+
   #endsAlike({ outcome }: Run): boolean {
     return outcome.kind === 'returned' || outcome.kind === this.#run.outcome.kind;
   }
 
   #probe(input: GrowthInput, addedCount: number): Run {
+    return this.#scratch.run(this.#enlarge(input, addedCount), MAX_STEPS_ON_LARGE_DATA);
+  }
+
+  #enlarge(input: GrowthInput, addedCount: number): ReplayableCall {
     const change = {
       kind: 'grown',
       inputs: [input],
       variant: PLAIN_COPIES,
       size: input.size + addedCount,
     } as const;
-    return this.#scratch.run(applyChange(this.#scratch, this.#call, change), MAX_STEPS_ON_LARGE_DATA);
+    return applyChange(this.#scratch, this.#call, change);
   }
 }
 

@@ -100,6 +100,8 @@ export const CHEAP_MS = 10;
 const SCREENING_SIZE = 25;
 /** A smaller count may double by chance. */
 const MIN_GROWING_COUNT = 10;
+/** Work that grows by less than this share of the data's growth may have reached a limit. */
+const MIN_LINEAR_SHARE = 0.95;
 const TRIALS_PER_SITE = 4;
 
 export class GrowthMeter {
@@ -449,10 +451,19 @@ function nextSize(replays: readonly Replay[]): number | undefined {
   if (next === undefined || replays.length < 2) return next;
   const curve = fitCurve(replays);
   const degree = degreeOf(curve);
-  const isCheap = degree === 0 || estimateMsAt(curve, REFERENCE_SIZE) < CHEAP_MS / 2;
+  const isCheap =
+    degree === 0 || (estimateMsAt(curve, REFERENCE_SIZE) < CHEAP_MS / 2 && !isLevellingOff(curve));
   if (size >= MIN_CONCLUSIVE_SIZE && replays.length > 2 && isCheap) return undefined;
   const affordable = Math.min(next, findSizeAt(curve, MAX_REPLAY_MS) ?? next);
   return affordable >= 2 * size ? affordable : undefined;
+}
+
+/** Whether some growth has slowed since the previous size, as it does if a batch limit or SCAN's COUNT lies in between. */
+function isLevellingOff({ sizes, terms }: Curve): boolean {
+  const ratioOf = (values: readonly number[]): number => values.at(-1)! / values.at(-2)!;
+  return terms.some(
+    ({ degree, counts }) => degree > 0 && ratioOf(counts) < MIN_LINEAR_SHARE * ratioOf(sizes),
+  );
 }
 
 function doesOutputGrow(replays: readonly Replay[]): boolean {

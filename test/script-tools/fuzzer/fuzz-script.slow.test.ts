@@ -136,6 +136,20 @@ it('removes several keys of one kind, and reports the fewest that cause the bug'
   ]);
 });
 
+it('moves the clock by a few milliseconds, which refills a fast token bucket with a fraction', async () => {
+  const bucket = (stored: string): string => `local now = tonumber(ARGV[1])
+    local elapsed = math.max(0, now - (redis.call('GET', 'at') or now))
+    local tokens = math.min(10, (redis.call('GET', 'tokens') or 10) + elapsed * 100 / 1000)
+    redis.call('MSET', 'tokens', ${stored}, 'at', now)
+    return redis.call('DECR', 'tokens')`;
+  const nowMs = Date.now();
+  const run = (source: string) => fuzz(source, [`MSET tokens 5 at ${nowMs}`], `, ${nowMs}`);
+  expect(await run(bucket('tokens'))).toMatchObject([
+    { line: 5, change: 'the clock has moved 1 ms forward' },
+  ]);
+  expect(await run(bucket('math.floor(tokens)'))).toEqual([]);
+});
+
 it('when the fuzzer moves the clock forward, it also advances arguments that are timestamps', async () => {
   const source =
     "local left = (redis.call('GET', 'k') or ARGV[1] + 1) - ARGV[1] redis.call('SET', 'lease', 1, 'PX', left)";

@@ -404,3 +404,22 @@ it.each([0, 1, 2].flatMap((fixed) => [2, 3, 4, 6].map((step) => [fixed, step] as
     expect(text).not.toMatch(/fails|unknown/);
   },
 );
+
+describe.each([400, 500, 700, 2500])('a batch of %i members', (count) => {
+  it.each([
+    ['HSCAN', `return redis.call('HSCAN', KEYS[1], 0, 'COUNT', ${count})`, 'HSET k a 1'],
+    [
+      'SCAN',
+      `for _, key in ipairs(redis.call('SCAN', 0, 'COUNT', ${count})[2]) do redis.call('TYPE', key) end`,
+      'SET k 1',
+    ],
+    ['LRANGE', `return redis.call('LRANGE', KEYS[1], 1, ${count})`, 'RPUSH k a b'],
+  ])('from %s is flat', (_name, source, setup) => {
+    expect(profile(source, [setup]).verdicts).toEqual(['flat']);
+  });
+});
+
+it('a loop over KEYS is still linear beside one page of SCAN', () => {
+  const source = "redis.call('SCAN', 0) for _, key in ipairs(KEYS) do redis.call('TYPE', key) end";
+  expect(profile(source, ['SET k 1']).verdicts).toEqual(['linear in the length of KEYS']);
+});
