@@ -30,6 +30,12 @@ const LIMIT = 'if n > 10 then return 0 end\nreturn 1';
 const COPY_MEMBERS = `local list = {}
 for _, id in ipairs(redis.call('SMEMBERS', KEYS[1])) do list[#list + 1] = id end`;
 
+const slidingWindow = (member: string): string => `local now = tonumber(ARGV[1])
+redis.call('ZREMRANGEBYSCORE', KEYS[1], 0, now - 60000)
+if redis.call('ZCARD', KEYS[1]) >= 10 then return 0 end
+redis.call('ZADD', KEYS[1], now, ${member})
+return redis.call('PEXPIRE', KEYS[1], 60000)`;
+
 export const SAMPLES: Readonly<Record<RuleName, RuleSample>> = {
   syntax: {
     why: 'Redis runs Lua 5.1, which has no `!=`, `&&`, `goto` or `//`. The message is the one that Redis would send, followed by what to write instead. No other rule runs until the script compiles. This rule also reports a misspelt rule name in a `tidelock: ignore` comment.',
@@ -177,7 +183,7 @@ await redis.eval(script, 1, key, value, 60);`,
     good: "redis.call('EXPIRE', KEYS[1], math.ceil(ARGV[1] / 1000))",
   },
   'lost-digits': {
-    why: 'A timestamp in microseconds has 16 digits, so it turns into a string such as `1.7983099736115e+15`, and nearby values become equal.',
+    why: 'A timestamp in microseconds has 16 digits, so it turns into a string such as `1.7983099736115e+15`, and nearby values become equal. `TIME` also returns its microseconds without leading zeros, so `t[1] .. "." .. t[2]` turns 5 µs into half a second: write `string.format("%d.%06d", t[1], t[2])`.',
     bad: "local t = redis.call('TIME')\nreturn 'at:' .. (t[1] * 1000000 + t[2])",
     good: "local t = redis.call('TIME')\nreturn 'at:' .. string.format('%.0f', t[1] * 1000000 + t[2])",
   },
@@ -274,6 +280,21 @@ The linter can't tell a rate limiter missing its TTL from an ID generator. So it
 It doesn't check that the \`EXPIRE\` is reached, can't see one outside the script, and skips keys passed to \`redis.call(command, ...)\`. It knows the common write commands, but not \`COPY\`, \`RESTORE\`, \`BITOP\`, \`SORT ... STORE\` or module commands such as \`JSON.SET\`, among others.`,
     bad: "redis.call('HSET', KEYS[1], 'user', ARGV[1])",
     good: "redis.call('HSET', KEYS[1], 'user', ARGV[1])\nredis.call('EXPIRE', KEYS[1], 3600)",
+  },
+  'timestamp-member': {
+    why: "A sorted set stores each member once. A sliding window whose members are timestamps counts all requests of one millisecond as one, so a burst exceeds the limit. Pass a unique ID with each request. Microseconds and nanoseconds rarely collide, so a time from your client isn't reported if the script or its source file mentions such a clock.",
+    bad: slidingWindow('now'),
+    good: slidingWindow("now .. ':' .. ARGV[2]"),
+  },
+  'unknown-escape': {
+    why: 'Lua 5.1 has no `\\d`, `\\x` or `\\u`, and drops the backslash without an error. Patterns use `%` instead, as in `%d` and `%.`, and a byte is written in decimal, as in `\\030`. In a JavaScript string, `\\d` is reported too, because JavaScript drops that backslash itself.',
+    bad: "return string.match(ARGV[1], '\\d+')",
+    good: "return string.match(ARGV[1], '%d+')",
+  },
+  'unescaped-pattern': {
+    why: "`string.find`, `match`, `gmatch` and `gsub` take a pattern, in which `-`, `.` and brackets are special. So a UUID doesn't match itself, and an unbalanced bracket raises an error. If callers do pass a pattern, say so with the variable's name, as in `local pattern = ARGV[1]`.",
+    bad: "return string.find(redis.call('GET', KEYS[1]) or '', ARGV[1]) ~= nil",
+    good: "return string.find(redis.call('GET', KEYS[1]) or '', ARGV[1], 1, true) ~= nil",
   },
   'slow-command': {
     why: 'The time that `KEYS` takes grows with the size of the database, however few keys match.',

@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { renderCommandsPage } from './commands-page.ts';
 import { renderLintRules } from './lint-rules.ts';
+import { renderLintSchema } from './lint-schema.ts';
 import { renderLockPermissions } from './lock-permissions.ts';
 import { renderLockSetups } from './lock-setups.ts';
 import { renderReference } from './reference.ts';
@@ -15,6 +16,7 @@ write('docs/embedded/commands.md', renderCommandsPage());
 write('docs/locks/lock-setups.md', renderLockSetups());
 write('docs/reference/lock-permissions.md', renderLockPermissions());
 write('docs/reference/lint-rules.md', await renderLintRules());
+write('lint.schema.json', renderLintSchema());
 // The reference documents these types, so it comes after them.
 write('src/embedded/engine/reply-type.ts', renderReplyTypes());
 for (const [file, text] of await renderReference()) write(`docs/reference/${file}`, text);

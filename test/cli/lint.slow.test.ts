@@ -41,6 +41,22 @@ beforeAll(async () => {
 describe('tidelock lint', () => {
   const comparison = 'attempt to compare number with string; convert the string with tonumber()';
 
+  it('lists an advisory warning, which only fails --strict once its rule has a severity', async () => {
+    const cwd = createTemporaryDirectory();
+    writeFileSync(join(cwd, 'id.lua'), String.raw`return string.match(ARGV[1], '\d+')`);
+    const run = (...flags: string[]) =>
+      captureOutput(
+        spawn(process.execPath, [tidelock.path, 'lint', '--strict', ...flags], { cwd }),
+      ).waitForExit();
+    const listed = { stdout: expect.stringContaining('(unknown-escape)') };
+    expect(await run()).toMatchObject({ ...listed, code: 0, stderr: expect.stringContaining('Advisory') });
+    expect(await run('--format', 'github')).toMatchObject({ code: 0, stdout: '' });
+    writeFileSync(join(cwd, 'tidelock.lint.json'), '{ "rules": { "unknown-escape": "warning" } }');
+    expect(await run()).toMatchObject({ ...listed, code: 1 });
+    writeFileSync(join(cwd, 'tidelock.lint.json'), '{ "rules": { "unknown-escape": "off" } }');
+    expect(await run()).toMatchObject({ code: 0, stdout: '' });
+  });
+
   it('prints its summary last after a long report, when stdout and stderr share a pipe', async () => {
     const file = join(createTemporaryDirectory(), 'long.lua');
     writeFileSync(file, 'redis.call("GET", ARGV[1] > 5)\n'.repeat(2000));

@@ -9,14 +9,11 @@
  */
 
 import type { LineIndex } from './diagnostic/position.ts';
-import { RULES } from './rule-table.ts';
+import { FUZZ_RULES, RULES } from './rule-table.ts';
 import type { CommentSpan } from './syntax/token-list.ts';
 
 const DIRECTIVE_PATTERN =
   /(?:--(?:\[=*\[)?|\/\/|\/\*|#)[ \t]*tidelock:[ \t]*(ignore-file|ignore|globals)\b([^\r\n]*)/g;
-
-/** The same comments and settings silence `tidelock fuzz`. These are its rules that the linter doesn't have. */
-export const FUZZ_RULES = ['runtime-error', 'bad-number', 'slow-at-scale'];
 
 export interface Directives {
   readonly globals: readonly string[];
@@ -43,7 +40,7 @@ export function readDirectives(comments: readonly CommentSpan[], lineIndex: Line
         continue;
       }
       for (const name of words)
-        if (!Object.hasOwn(RULES, name) && !FUZZ_RULES.includes(name)) unknownRules.push({ at, name });
+        if (!Object.hasOwn(RULES, name) && !Object.hasOwn(FUZZ_RULES, name)) unknownRules.push({ at, name });
       const rules = words.length === 0 ? undefined : new Set(words);
       if (kind === 'ignore-file') inFile.push(rules);
       else {

@@ -22,7 +22,7 @@ import { checkSyntax, describeUnknownRule } from './rule/syntax.ts';
 import { checkMissingMemberReads } from './rule/unknown-function.ts';
 import { checkUnusedLocal } from './rule/unused-local.ts';
 import { checkUnusedPosition } from './rule/unused-position.ts';
-import { RULES } from './rule-table.ts';
+import { RULES, SEVERITIES } from './rule-table.ts';
 import { makeSandboxes, type Sandboxes } from './sandbox/globals.ts';
 import { type LibraryLoad, loadLibrary } from './sandbox/load-library.ts';
 import { parseChunk } from './syntax/parser.ts';
@@ -88,7 +88,6 @@ export interface LintOptions {
   readonly rules?: Readonly<Partial<Record<RuleName, Severity | 'off'>>>;
 }
 
-const SEVERITIES: readonly string[] = ['error', 'warning', 'off'];
 const OPTION_NAMES = optionNames<LintOptions>({ target: true, globals: true, ignore: true, rules: true });
 
 /**
@@ -127,6 +126,10 @@ export interface ScriptContext {
   /** Globals that the application adds to this script. */
   readonly globals?: readonly string[];
   readonly calls?: readonly CallSite[];
+  /** The source file that contains the script as a string. */
+  readonly hostText?: string | undefined;
+  /** The offsets of the characters that had a backslash before them, until JavaScript dropped it. */
+  readonly droppedEscapes?: readonly number[];
   /**
    * A hook that receives the script's diagnostics, and may remove some or add new ones. Rule settings and `ignore`
    * comments also apply to the diagnostics that it adds.
@@ -212,6 +215,7 @@ function defaultSeverity(name: RuleName, services: Targets['services']): Severit
 const SUPERSEDED_BY: Partial<Record<RuleName, readonly RuleName[]>> = {
   'never-equal': ['endless-loop'],
   'persistent-key': ['lost-expiry', 'no-expiry'],
+  'unknown-escape': ['differs-on-target'],
   'value-in-keys': ['differs-on-target'],
 };
 
@@ -364,6 +368,9 @@ class Linter {
     checkTree(tree, report, {
       isRuleEnabled,
       callSites: this.#context.calls ?? [],
+      text: this.#source.slice(offset),
+      hostText: this.#context.hostText ?? '',
+      droppedEscapes: new Set(this.#context.droppedEscapes?.map((at) => at - offset)),
     });
     if (budget.skipped.length > 0) report('not-checked', 0, NOT_CHECKED_MESSAGES.tooComplex(budget.skipped));
   }

@@ -1,5 +1,5 @@
 /** Collects the descriptions of all rules, in the order in which the manual lists them. */
-import type { Rule, RuleName } from './diagnostic/rule.ts';
+import type { Rule, RuleName, Severity } from './diagnostic/rule.ts';
 import { ALWAYS_TRUE } from './rule/always-true.ts';
 import { BYTE_ORDER_MARK } from './rule/byte-order-mark.ts';
 import { COMMAND_ARGUMENTS } from './rule/command-arguments.ts';
@@ -35,10 +35,13 @@ import { REFUSED_KEY } from './rule/refused-key.ts';
 import { SLOW_COMMAND } from './rule/slow-command.ts';
 import { STRING_ORDER } from './rule/string-order.ts';
 import { SYNTAX } from './rule/syntax.ts';
+import { TIMESTAMP_MEMBER } from './rule/timestamp-member.ts';
 import { TOO_NEW } from './rule/too-new.ts';
 import { TYPE_ERROR } from './rule/type-error.ts';
 import { UNDECLARED_KEY } from './rule/undeclared-key.ts';
+import { UNESCAPED_PATTERN } from './rule/unescaped-pattern.ts';
 import { UNFAMILIAR_COMMAND, UNKNOWN_COMMAND } from './rule/unknown-command.ts';
+import { UNKNOWN_ESCAPE } from './rule/unknown-escape.ts';
 import { UNKNOWN_FUNCTION } from './rule/unknown-function.ts';
 import { UNKNOWN_GLOBAL } from './rule/unknown-global.ts';
 import { UNPACK_LIMIT } from './rule/unpack-limit.ts';
@@ -104,10 +107,42 @@ export const RULES: Readonly<Record<RuleName, Rule>> = {
   'lost-expiry': LOST_EXPIRY,
   'no-expiry': NO_EXPIRY,
   'persistent-key': PERSISTENT_KEY,
+  'timestamp-member': TIMESTAMP_MEMBER,
+  'unknown-escape': UNKNOWN_ESCAPE,
+  'unescaped-pattern': UNESCAPED_PATTERN,
   'slow-command': SLOW_COMMAND,
   'unfamiliar-command': UNFAMILIAR_COMMAND,
   'whole-collection': WHOLE_COLLECTION,
   'unused-local': UNUSED_LOCAL,
   unreachable: UNREACHABLE,
   debugging: DEBUGGING,
+};
+
+/**
+ * The settings that turn on the advisory rules, for tools that show diagnostics to a person.
+ * @internal
+ */
+export const ADVISORY_SETTINGS: Readonly<Partial<Record<RuleName, Severity>>> = Object.fromEntries(
+  Object.entries(RULES).flatMap(([name, { isAdvisory, severity }]) => (isAdvisory ? [[name, severity]] : [])),
+);
+
+/** @internal */
+export const SEVERITIES: readonly string[] = ['error', 'warning', 'off'];
+
+/**
+ * The rules of `tidelock fuzz` that the linter doesn't have. The same comments and settings silence them.
+ * @internal
+ */
+export const FUZZ_RULES: Readonly<
+  Record<string, { readonly summary: string; readonly severities: readonly string[] }>
+> = {
+  'runtime-error': { summary: 'a Lua error or a rejected command', severities: ['off'] },
+  'bad-number': {
+    summary: 'a number that is stored or returned as nan, inf or in exponent form, or has lost digits',
+    severities: ['off'],
+  },
+  'slow-at-scale': {
+    summary: "work that grows faster than the data, or although the reply and the writes don't",
+    severities: SEVERITIES,
+  },
 };

@@ -11,6 +11,7 @@ import { comparesFalseReplyWithNil } from '../rule/never-equal.ts';
 import { reportPositionZero } from '../rule/position-zero.ts';
 import { checkTooNewFunction } from '../rule/too-new.ts';
 import { checkOperandType, reportLibraryMethod } from '../rule/type-error.ts';
+import { checkUnescapedPattern } from '../rule/unescaped-pattern.ts';
 import { reportUnknownFunction } from '../rule/unknown-function.ts';
 import { GrowingArrays } from '../rule/unpack-limit.ts';
 import { reportWriteInReadonly } from '../rule/write-in-readonly.ts';
@@ -290,6 +291,7 @@ export class ExpressionAnalyzer {
     if (builtinName === 'next' || builtinName === 'table.getn') this.#markLengthChecked(e.args[0]);
     if (builtinName === 'table.insert') this.growingArrays.recordAppend(e.args[0]);
     if (builtinName === 'cjson.encode') this.#checkEmptyJsonArrays(e.args[0], args.values[0]);
+    checkUnescapedPattern(e, args.values, this.#settings.report);
     this.missingKeys.checkBuiltinArguments(builtinName, e, args.values);
     const result =
       checkBuiltinCall(builtinName, args, e, { settings: this.#settings, frame: this.frame }) ??
@@ -348,6 +350,7 @@ export class ExpressionAnalyzer {
     const object = this.evaluate(e.object);
     const { values, mayHaveMore } = this.evaluateList(e.args);
     if (object.table?.kind === 'library') reportLibraryMethod(object.table.name, e, this.#settings.report);
+    checkUnescapedPattern(e, [object, ...values], this.#settings.report);
     if (object.likelyTypes !== TYPE.string) return UNKNOWN_MULTI_RESULT;
     const strings = this.#globalNames.stringLibrary;
     const method = this.#globalNames.findMember(strings, e.name, e);

@@ -25,6 +25,7 @@ const SECOND_PASS_RULES: ReadonlySet<RuleName> = new Set([
   'flat-list',
   'position-zero',
   'json-round-trip',
+  'unescaped-pattern',
 ]);
 
 export class HelperCallAnalyzer implements HelperCalls {

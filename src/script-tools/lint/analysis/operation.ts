@@ -69,7 +69,11 @@ function checkConcatenation(e: BinaryOperation, left: Value, right: Value, repor
   const isShort = typeof left.constant === 'string' && typeof right.constant === 'string';
   const text = isShort ? `${left.constant}${right.constant}` : undefined;
   if (text === undefined || text.length > MAX_FOLDED_LENGTH)
-    return withFacts(STRING, { sourceBits, isComputed: true });
+    return withFacts(STRING, {
+      sourceBits,
+      isComputed: true,
+      containsArgument: left.containsArgument ?? right.containsArgument,
+    });
   return withFacts(constantValue(text), { sourceBits });
 }
 

@@ -7,6 +7,7 @@ import { checkEmptyObject } from '../rule/empty-object.ts';
 import { checkEmptyRange } from '../rule/empty-range.ts';
 import { checkIdAsNumber } from '../rule/id-as-number.ts';
 import { checkJsonNull } from '../rule/json-null.ts';
+import { checkUnpaddedTime } from '../rule/lost-digits.ts';
 import { checkLostError } from '../rule/lost-error.ts';
 import { checkLostExpiry } from '../rule/lost-expiry.ts';
 import { type CallSite, checkMissingArguments } from '../rule/missing-argument.ts';
@@ -14,7 +15,9 @@ import { checkNoExpiry, KEY_RESETTING_COMMANDS } from '../rule/no-expiry.ts';
 import { checkOneReply } from '../rule/one-reply.ts';
 import { checkPersistentKey } from '../rule/persistent-key.ts';
 import { checkSlowCommand } from '../rule/slow-command.ts';
+import { checkTimestampMember } from '../rule/timestamp-member.ts';
 import { reportRedisCallArgumentType } from '../rule/type-error.ts';
+import { checkUnknownEscapes, type ScriptText } from '../rule/unknown-escape.ts';
 import { checkUnusedResult } from '../rule/unused-result.ts';
 import { checkValueInKeys } from '../rule/value-in-keys.ts';
 import { FIRST_ARGUMENT_TYPES } from '../sandbox/argument-type.ts';
@@ -28,13 +31,16 @@ import type { AncestorNode } from '../syntax/walk.ts';
 /** The maximum number of variables and calls to follow when tracing a command name back to a constant. */
 const MAX_TRACE_DEPTH = 6;
 
-interface TreeOptions {
+interface TreeOptions extends ScriptText {
   /** Whether a rule is enabled. The checks of optional rules don't run at all when they are off, to save time. */
   readonly isRuleEnabled: (rule: RuleName) => boolean;
   readonly callSites: readonly CallSite[];
+  /** The source file that contains the script, or an empty string. */
+  readonly hostText: string;
 }
 
-export function checkTree(tree: TreeIndex, report: Report, { isRuleEnabled, callSites }: TreeOptions): void {
+export function checkTree(tree: TreeIndex, report: Report, options: TreeOptions): void {
+  const { isRuleEnabled, callSites, text, hostText } = options;
   const calls: Call[] = [];
   for (const node of tree.nodes) {
     if (node.kind === 'local') checkOneReply(node.variables, node.values, report);
@@ -59,6 +65,11 @@ export function checkTree(tree: TreeIndex, report: Report, { isRuleEnabled, call
   });
   run(['id-as-number'], () => checkIdAsNumber(calls, tree, report));
   run(['lost-error'], () => checkLostError(calls, tree, report));
+  run(['lost-digits'], () => {
+    if (constant.some(({ name }) => name === 'time')) checkUnpaddedTime(tree, report);
+  });
+  run(['timestamp-member'], () => checkTimestampMember(constant, { tree, texts: [text, hostText] }, report));
+  run(['unknown-escape'], () => checkUnknownEscapes(tree, options, report));
   run(['json-null'], () => checkJsonNull(tree, report));
   if (callSites.length > 0) run(['missing-argument'], () => checkMissingArguments(callSites, tree, report));
   run(['value-in-keys'], () => checkValueInKeys(constant, tree, report));

@@ -4,6 +4,7 @@
  */
 import type { TargetBehaviour } from '../../../embedded/portable/target/target-types.ts';
 import { constantInitializer } from '../syntax/json.ts';
+import { findUnknownEscapes } from '../syntax/string/escape.ts';
 import { type Call, type Expression, startOf } from '../syntax/tree.ts';
 import { calledName } from '../syntax/tree-index.ts';
 import { walk } from '../syntax/walk.ts';
@@ -87,9 +88,7 @@ export function differencesInSource({ source, start, block }: Script): readonly 
       found.push(failsAt(node.at, 'goto is a keyword in Lua 5.4'));
     else if (node.kind === 'string') {
       const written = source.slice(node.at - start, node.end - start);
-      const [odd] = /^['"]/.test(written)
-        ? (written.match(/\\./gs) ?? []).filter((each) => !LUA_51_ESCAPE_PATTERN.test(each))
-        : [];
+      const [odd] = findUnknownEscapes(written).map((at) => `\\${written[at]}`);
       if (odd === undefined) return;
       found.push(
         /[xzu]/.test(odd)
@@ -101,7 +100,6 @@ export function differencesInSource({ source, start, block }: Script): readonly 
   return found;
 }
 
-const LUA_51_ESCAPE_PATTERN = /^\\[abfnrtv\\'"\r\n\d]$/;
 /** The number of variables and operators to look through. */
 const MAX_TRACE_DEPTH = 8;
 

@@ -6,7 +6,7 @@
 import { toNumber } from '../../../vm/index.ts';
 import { type Report, warningRule } from '../diagnostic/rule.ts';
 import { constantInitializer } from '../syntax/json.ts';
-import { textOf } from '../syntax/request.ts';
+import { requestIn, textOf } from '../syntax/request.ts';
 import type { BinaryOperation, Expression } from '../syntax/tree.ts';
 import { calledName } from '../syntax/tree-index.ts';
 import { FALSY, TYPE, typeName, type Value } from '../value/value.ts';
@@ -55,11 +55,14 @@ function isNonNumericString({ constant }: Value): boolean {
 }
 
 /**
- * Whether a value is meant to be compared as text: a substring, an explicit `tostring`, or a match that isn't just
- * digits, such as a date.
+ * Whether a value is meant to be compared as text: a key name, a concatenation, a substring, an explicit `tostring`, or a
+ * match that isn't just digits, such as a date.
  */
 function isMeantAsText(e: Expression): boolean {
   const source = constantInitializer(e) ?? e;
+  if (source.kind === 'group') return isMeantAsText(source.inner);
+  if (source.kind === 'binary') return source.operator === '..';
+  if (source.kind === 'index') return isListOfKeyNames(source.object);
   if (source.kind !== 'call' && source.kind !== 'method') return false;
   const name = source.kind === 'method' ? `string.${source.name}` : calledName(source);
   if (name === 'tostring') return true;
@@ -67,6 +70,15 @@ function isMeantAsText(e: Expression): boolean {
     return name === 'string.sub' || name === 'string.lower' || name === 'string.upper';
   const pattern = source.args.at(-1);
   return !/\(%d[+*]\)|^\^?%d[+*]\$?$/.test(textOf(constantInitializer(pattern) ?? pattern) ?? '');
+}
+
+/** Whether an array is the reply of KEYS, or the page in a reply of SCAN. */
+function isListOfKeyNames(e: Expression): boolean {
+  const list = constantInitializer(e) ?? e;
+  if (list.kind !== 'index') return requestIn(list)?.name === 'keys';
+  return (
+    textOf(list.key) === '2' && requestIn(constantInitializer(list.object) ?? list.object)?.name === 'scan'
+  );
 }
 
 function isSingleType(types: number): boolean {

@@ -1,5 +1,6 @@
 /** Finds requests in a syntax tree. A request is a `redis.call` or `redis.pcall` whose command name is a constant. */
 
+import { constantInitializer } from './json.ts';
 import type { Call, Expression } from './tree.ts';
 import { calledName } from './tree-index.ts';
 
@@ -57,6 +58,17 @@ export function resolveVariable(e: Expression): Expression {
     initializer?.kind === 'name' || initializer?.kind === 'index' || initializer?.kind === 'binary';
   return isSimple && assignmentOffsets.length === 0 ? resolveVariable(initializer) : e;
 }
+
+/** The maximum number of variables, parentheses and conversions to look through. */
+const MAX_TRACE_DEPTH = 8;
+
+/** Returns the expression that a value comes from, through unchanged variables, `tostring` and `tonumber`. */
+export function traceValue(e: Expression, depth = MAX_TRACE_DEPTH): Expression {
+  const inner = e.kind === 'group' ? e.inner : isConversion(e) ? e.args[0] : constantInitializer(e);
+  return inner === undefined || depth === 0 ? e : traceValue(inner, depth - 1);
+}
+
+const isConversion = (e: Expression): e is Call => /^to(?:string|number)$/.test(calledName(e) ?? '');
 
 /**
  * Whether two simple expressions have the same source form, after resolving variables. If so, they have the same value

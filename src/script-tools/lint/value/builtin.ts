@@ -84,13 +84,18 @@ const inferToNumber: ResultInferrer = (args) => {
 };
 
 function inferToString(args: Arguments): Value {
-  const [{ isComputed, parameter } = UNKNOWN] = args.values;
+  const [{ isComputed, containsArgument, parameter } = UNKNOWN] = args.values;
   return withFacts(STRING, {
     sourceBits: sourceBitsOfArguments(args),
     isComputed,
+    containsArgument,
     parameter,
     fractionLikelihood: fractionLikelihoodOf(args.values),
   });
+}
+
+function inferCaseChange(args: Arguments): Value {
+  return withFacts(alwaysReturning(STRING)(args), { containsArgument: args.values[0]?.containsArgument });
 }
 
 function inferEncodeResult(args: Arguments): Value {
@@ -124,10 +129,11 @@ function inferPcall({ values: [callee, ...values], mayHaveMore }: Arguments): Va
 const RESULT_INFERRERS: readonly (readonly [ResultInferrer, string])[] = [
   [
     alwaysReturning(STRING),
-    `type string.format string.sub string.rep string.lower string.upper string.reverse string.char table.concat
+    `type string.format string.sub string.rep string.reverse string.char table.concat
     cmsgpack.pack struct.pack redis.sha1hex bit.tohex`,
   ],
   [inferToString, 'tostring'],
+  [inferCaseChange, 'string.lower string.upper'],
   [inferEncodeResult, 'cjson.encode'],
   [
     alwaysReturning(NUMBER),
@@ -179,7 +185,7 @@ export function memberOf(table: Value): Value {
 export function elementOf({ table }: Value): Value {
   if (table?.kind === 'list') return table.element;
   return table?.kind === 'arguments'
-    ? withFacts(STRING, { sourceBits: SOURCE[table.usage.source] })
+    ? withFacts(STRING, { sourceBits: SOURCE[table.usage.source], containsArgument: true })
     : UNKNOWN;
 }
 

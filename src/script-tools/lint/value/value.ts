@@ -47,6 +47,8 @@ export interface Value {
    * contain one.
    */
   readonly isComputed?: true | undefined;
+  /** Set if a string may contain the text of an element of KEYS or ARGV, with its punctuation unchanged. */
+  readonly containsArgument?: true | undefined;
   /** Set if the value is a function parameter, or a member of one. */
   readonly parameter?: Variable | undefined;
   /** The value itself, if it is a constant. */
@@ -154,6 +156,7 @@ export function withFacts(value: Value, facts?: Partial<Value>): Value {
     likelyTypes: value.likelyTypes,
     sourceBits: value.sourceBits,
     isComputed: value.isComputed,
+    containsArgument: value.containsArgument,
     parameter: value.parameter,
     constant: value.constant,
     table: value.table,
@@ -218,6 +221,7 @@ export function union(a: Value, b: Value): Value {
     likelyTypes: a.likelyTypes | b.likelyTypes,
     sourceBits: a.sourceBits | b.sourceBits,
     isComputed: isComputed(a) && isComputed(b) ? true : undefined,
+    containsArgument: a.containsArgument ?? b.containsArgument,
     parameter: same('parameter'),
     constant: same('constant'),
     table: a.table === undefined || b.table === undefined ? mergeTableFacts(a, b) : same('table'),

@@ -5,11 +5,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, posix, relative, resolve } from 'node:path';
 import { checkOptions } from '../../../base/option-name.ts';
 import { describeSystemError } from '../../../base/system-error.ts';
-import { FUZZ_RULES } from '../../lint/comment.ts';
 import type { RuleName } from '../../lint/diagnostic/rule.ts';
 import { parseTargets } from '../../lint/diagnostic/target.ts';
 import { createScriptLinter, type LintOptions, type ScriptLinter } from '../../lint/lint.ts';
-import { RULES } from '../../lint/rule-table.ts';
+import { ADVISORY_SETTINGS, FUZZ_RULES, RULES } from '../../lint/rule-table.ts';
 
 export const CONFIG_FILE_NAME = 'tidelock.lint.json';
 
@@ -26,6 +25,7 @@ const SETTING_NAMES = ['target', 'rules', 'globals'];
 /** Provides the linter for each file of a project. Command-line options take precedence over the configuration file. */
 export class Linters {
   readonly #cliOptions: LintOptions;
+  readonly #defaultRules: LintOptions['rules'];
   readonly #configDirectory: string;
   readonly #configuration: Configuration;
   readonly #linterByOptions = new Map<string, ScriptLinter>();
@@ -35,8 +35,9 @@ export class Linters {
    *
    * @throws Error if the configuration is invalid
    */
-  constructor(cliOptions: LintOptions, directory: string) {
+  constructor(cliOptions: LintOptions, directory: string, { showsAdvisories = false } = {}) {
     const file = findConfigFile(resolve(directory));
+    this.#defaultRules = showsAdvisories ? ADVISORY_SETTINGS : {};
     this.#cliOptions = cliOptions;
     this.#configDirectory = file === undefined ? '.' : dirname(file);
     this.#configuration = file === undefined ? {} : readConfigFile(file);
@@ -66,7 +67,9 @@ export class Linters {
 
   /** @param defaultTarget the target to use if the settings name none */
   linterFor(path: string, defaultTarget?: string): ScriptLinter {
-    return this.#linterWith({ ...(defaultTarget && { target: defaultTarget }), ...this.#optionsFor(path) });
+    const options = this.#optionsFor(path);
+    const rules = { ...this.#defaultRules, ...options.rules };
+    return this.#linterWith({ ...(defaultTarget && { target: defaultTarget }), ...options, rules });
   }
 
   /** Whether a rule of the linter or the fuzzer is turned off for a file. */
@@ -86,6 +89,11 @@ export class Linters {
     const mayFail =
       rule === 'value-in-keys' && target !== undefined && parseTargets(target).services.length > 0;
     return RULES[rule].isStyle === true && !mayFail && !this.isConfigured(file, rule);
+  }
+
+  /** Whether a diagnostic must not affect the exit code, because its rule is advisory and hasn't been turned on. */
+  isAdvisory({ file, rule }: { readonly file: string; readonly rule: RuleName }): boolean {
+    return RULES[rule].isAdvisory === true && !this.isConfigured(file, rule);
   }
 
   isConfigured(path: string, rule: RuleName): boolean {
@@ -112,8 +120,8 @@ export class Linters {
 
 function withoutFuzzRules(options: LintOptions): LintOptions {
   const rules = Object.entries(options.rules ?? {}).filter(([name, severity]) => {
-    if (!FUZZ_RULES.includes(name)) return true;
-    const allowed = name === 'slow-at-scale' ? ['error', 'warning', 'off'] : ['off'];
+    if (!Object.hasOwn(FUZZ_RULES, name)) return true;
+    const allowed = FUZZ_RULES[name]?.severities ?? [];
     if (allowed.includes(severity)) return false;
     throw new Error(
       `the rule '${name}' belongs to tidelock fuzz, and can only be set to "${allowed.join('" or "')}"`,

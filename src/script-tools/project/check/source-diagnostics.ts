@@ -10,6 +10,7 @@ import { describeUnknownRule } from '../../lint/rule/syntax.ts';
 import { PLACEHOLDER_NAME, placeholderCode } from '../../lint/syntax/placeholder.ts';
 import { type AssembledScript, assembleScript } from '../embedded/assembled-script.ts';
 import type { EmbeddedScript } from '../embedded/embedded-script.ts';
+import { isJavaScriptFile } from '../embedded/source/script-selector.ts';
 import type { SourceModules } from '../embedded/source/source-file.ts';
 import type { DynamicFragment, Fragment, SourceFile } from '../embedded/source/text.ts';
 import { type FileDiagnostic, toFileDiagnostic } from './file-diagnostic.ts';
@@ -97,6 +98,8 @@ export class SourceLinter {
     return this.#linterOf(script.file)(fromText(assembled.text), {
       globals,
       calls: script.callSites,
+      hostText: script.fragments[0]?.file.source,
+      droppedEscapes: findDroppedEscapes(script.fragments, assembled),
       revise,
     }).map((each) => ({
       diagnostic: toFileDiagnostic(withSafeFix(each, { assembled, lines }), (position) =>
@@ -134,6 +137,24 @@ export class SourceLinter {
 interface IndexedScript {
   readonly assembled: AssembledScript;
   readonly lines: LuaLineIndex;
+}
+
+/** Returns the byte offsets of the characters that JavaScript reads as themselves after a backslash, as in `\d`. */
+function findDroppedEscapes(
+  fragments: readonly Fragment[],
+  { text, offsetAt }: AssembledScript,
+): readonly number[] {
+  return fragments.flatMap((fragment) => {
+    // Other languages have further escapes, or keep the backslash.
+    if (fragment.kind !== 'known' || !isJavaScriptFile(fragment.file.path)) return [];
+    const { file, value, characterOffsets = [] } = fragment;
+    return characterOffsets.flatMap((offset, i) => {
+      // Quotes, backslashes and the `$` of `${` can't be written without a backslash.
+      const isDropped = file.source.startsWith(`\\${value[i]}`, offset) && !'\'"`\\$'.includes(value[i]!);
+      const at = isDropped ? offsetAt(file.positionOf(offset)) : undefined;
+      return at === undefined ? [] : fromText(text.slice(0, at)).length;
+    });
+  });
 }
 
 /** Drops a quick fix whose edit would span more than one string literal. */
