@@ -1,7 +1,9 @@
 /** Tests the package as users get it from npm, with the loaders, compilers and bundlers that they use. */
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { linksOf } from '../../docs/.vitepress/link.ts';
+import { listPages } from '../support/docs/page.ts';
 import { IS_SOAK, sampleCases } from '../support/effort.ts';
 import { ROOT } from '../support/project-files.ts';
 import { createTemporaryDirectory } from '../support/temporary-directory.ts';
@@ -50,6 +52,16 @@ async function build(bundler: string, options: object): Promise<void> {
   const text = `import { build } from '${bundler}';\nawait build(${JSON.stringify(options)});\n`;
   await run(APP, process.execPath, write(`${bundler}.build.mjs`, text));
 }
+
+it('the installed manual only links to files that the package contains', () => {
+  const root = join(BARE, 'node_modules/tidelock');
+  const pages = [...listPages(), 'CHANGELOG.md', 'SECURITY.md', 'examples/README.md'];
+  const links = pages.flatMap((page) =>
+    linksOf(readFileSync(join(root, page), 'utf8'), page).map(({ path }) => ({ page, path })),
+  );
+  expect(links).not.toEqual([]);
+  expect(links.filter(({ path }) => !existsSync(join(root, path)))).toEqual([]);
+});
 
 describe('a sample program that uses the installed package', () => {
   it('runs with `node -e`, where `require` is a global variable', async () => {
