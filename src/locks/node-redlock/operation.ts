@@ -280,7 +280,8 @@ export class Operation implements RetryPolicy {
     if (wasHeld) return { attempts: [Promise.resolve(this.#emitVoteErrors(verdicts))], start };
     const wasValid = start < expiration && (!isOwn || held.lossRecord?.reason === 'released');
     const gone = verdicts.filter(({ kind }) => kind === 'gone').length;
-    if (!wasValid || gone >= recoveryReadCountOf(this.#quorum.locks.quorum)) {
+    // As in redlock, the lock counts as lost if no majority had it, even if `tolerate` asks for more servers.
+    if (!wasValid || 2 * gone >= this.#quorum.locks.quorum.instances) {
       this.#recordFailedAttempt(verdicts);
       throw this.#createNoQuorumError();
     }

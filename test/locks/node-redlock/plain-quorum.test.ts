@@ -73,6 +73,12 @@ it.each([
   expect(await getsLockAtOnce(create({ restart: 'nothing', ...settings }, 3))).toBe(gets);
 });
 
+it("with tolerate, using() doesn't fail because one server has lost the lock", async () => {
+  const { nodes, create } = await afterObjectWith({ restart: 'nothing' });
+  const redlock = create({ restart: 'nothing', tolerate: { dataLoss: 1 } }, 3);
+  expect(await redlock.using(['a'], 1_000, async () => nodes[2]!.engine.call('DEL', 'a'))).toBe(1);
+});
+
 it('an object keeps its own waitForDisk, which fails without an AOF', async () => {
   const { create } = await afterObjectWith({});
   expect(await getsLockAtOnce(create({ waitForDisk: true }))).toBe(false);

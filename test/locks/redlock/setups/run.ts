@@ -139,6 +139,8 @@ class Run {
     const finishing = await this.#begin(existingProcess, 'finishing', LONG_TTL_MS);
     const theirs = original && (await this.#begin(original, 'theirs', LONG_TTL_MS));
     const theirsFinishing = original && (await this.#begin(original, 'theirs finishing', LONG_TTL_MS));
+    // A request that is still on its way to the third server would be resent after the event, and restore a lost lock.
+    await original?.get(`${AFFECTED_TAG}data`);
 
     this.stage = 'the event';
     const calls: Promise<unknown>[] = [];
