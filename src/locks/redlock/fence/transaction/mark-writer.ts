@@ -26,7 +26,7 @@ export interface Mark extends StoredMark {
 /** Marks that share their statements, in the order of their resources. */
 export type MarkBatch = readonly Mark[];
 
-/** The marks of one call that uses a reentrant lock. */
+/** The marks of one `enter` with a reentrant lock. */
 interface CallEntry {
   readonly handle: LockHandle;
   readonly marks: readonly Mark[];
@@ -50,7 +50,8 @@ export class MarkWriter<Tx> {
   /** @throws StaleToken if the holder has lost its lock, or is a nested call whose caller has lost its entry */
   async write(holder: Holder): Promise<readonly MarkBatch[]> {
     const { resources, handle } = holder;
-    const callers = handle?.isNested === true ? this.#findOtherEntries(handle) : [];
+    const callers =
+      handle?.isNested === true ? this.#listEntries(handle).filter((each) => each.handle !== handle) : [];
     // The race explorer's replay codes contain one step for each name.
     const isBatched = resources.length > MAX_UNBATCHED_NAMES && !isSimulation(this.#world);
     const batches: MarkBatch[] = [];
@@ -59,17 +60,26 @@ export class MarkWriter<Tx> {
     // A later holder's mark may have been pruned.
     if (!holder.isHeld()) throw createStaleToken(holder, resources.join(', '), 'you no longer hold the lock');
     const marks = batches.flat();
-    for (const caller of callers) await this.#assertEntryIntact(holder, caller, marks);
-    if (handle !== undefined)
-      this.#callEntries.set(handle.held, [
-        ...this.#findOtherEntries(handle),
-        { handle, marks, context: new AsyncResource('tidelock') },
-      ]);
+    for (const [at, caller] of callers.entries()) {
+      const later = callers.slice(at).filter((each) => each.handle === caller.handle);
+      await this.#assertEntryIntact(holder, later, marks);
+    }
+    if (handle !== undefined) this.#remember(handle, marks);
     return batches;
   }
 
-  #findOtherEntries(own: LockHandle): readonly CallEntry[] {
-    return (this.#callEntries.get(own.held) ?? []).filter(({ handle }) => handle !== own && handle.isHeld);
+  #listEntries({ held }: LockHandle): readonly CallEntry[] {
+    return (this.#callEntries.get(held) ?? []).filter(({ handle }) => handle.isHeld);
+  }
+
+  #remember(handle: LockHandle, marks: readonly Mark[]): void {
+    const others = this.#listEntries(handle).filter(
+      (each) => each.handle !== handle || each.marks.some(({ entry }, at) => entry !== marks[at]?.entry),
+    );
+    this.#callEntries.set(handle.held, [
+      ...others,
+      { handle, marks, context: new AsyncResource('tidelock') },
+    ]);
   }
 
   /**
@@ -77,17 +87,23 @@ export class MarkWriter<Tx> {
    * it overwrite the work of a holder on another master, which Redis doesn't know about.
    *
    * A replaced entry never returns. So if the caller still sees its own, the nested call's marks are in another database.
+   *
+   * @param entries the entry to check, followed by the later ones of the same call, which may have started over
    */
-  async #assertEntryIntact(holder: Holder, caller: CallEntry, marks: readonly Mark[]): Promise<void> {
-    const changed = caller.marks.filter(({ name, entry }) =>
+  async #assertEntryIntact(
+    holder: Holder,
+    entries: readonly CallEntry[],
+    marks: readonly Mark[],
+  ): Promise<void> {
+    const { context, marks: callerMarks } = entries[0]!;
+    const changed = callerMarks.filter(({ name, entry }) =>
       marks.some((mark) => mark.name === name && mark.entry !== entry),
     );
     if (changed.length === 0) return;
     const read = () => this.#table.read(changed.map(({ name }) => name));
-    const stored = await this.#pending.run({ holder, resources: [] }, () =>
-      caller.context.runInAsyncScope(read),
-    );
-    const lost = changed.find(({ name, entry }) => stored.get(name) !== entry);
+    const stored = await this.#pending.run({ holder, resources: [] }, () => context.runInAsyncScope(read));
+    const own = new Set<string | undefined>(entries.flatMap((each) => each.marks.map(({ entry }) => entry)));
+    const lost = changed.find(({ name }) => !own.has(stored.get(name)));
     if (lost !== undefined) throw createStaleToken(holder, lost.resource);
   }
 

@@ -291,8 +291,37 @@ describe('the outcome of fence.using', () => {
         );
       const countWrites = () =>
         Promise.all([first, second].map(async ({ select }) => (await select('SELECT * FROM ledger')).length));
-      return { tenants: [first, second] as const, bill, settle, countWrites };
+      /** Runs `work` under the lock, and lets it enter tenants by hand. */
+      const hold = (work: (enter: (tenant: Tenant) => Promise<unknown>) => Promise<unknown>) =>
+        locks.using('a', { reentrant: true }, (lock) =>
+          work((tenant) => current.run(tenant, () => fence.enter(lock))),
+        );
+      return { tenants: [first, second] as const, bill, hold, settle, countWrites };
     }
+
+    it.each([
+      ['first other rival', 0],
+      ['first rival other', 0],
+      ['first rival first', 1],
+      ['first other rival first', 1],
+      ['first other', 1],
+    ])(
+      "after the entries '%s', a nested call writes %i times for the first tenant",
+      async (steps, writes) => {
+        captureWarnings('TIDELOCK_FENCE');
+        const { tenants, bill, hold, settle, countWrites } = createTenants();
+        const { value } = await settle(
+          hold(async (enter) => {
+            for (const step of steps.split(' '))
+              if (step === 'rival')
+                await tenants[0].select("UPDATE tidelock_fences SET token = 1, entry = 'foreign'");
+              else await enter(tenants[step === 'first' ? 0 : 1]);
+            await bill(tenants[0]);
+          }),
+        );
+        expect([value instanceof StaleToken, await countWrites()]).toEqual([writes === 0, [writes, 0]]);
+      },
+    );
 
     it('lets nested calls write for other tenants, and for their own', async () => {
       const { tenants, bill, settle, countWrites } = createTenants();
