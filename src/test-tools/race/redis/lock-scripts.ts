@@ -49,6 +49,12 @@ const SCRIPT_BY_SHA1: ReadonlyMap<string, ScriptName> = new Map([
   ['cef1694ae96889cb49b0b47566bcb05e7fe52629', 'share'],
   ['ba299de348fa4eb698ad9349aecfaf4bc124932e', 'touch'],
   ['18b536f9249eb33bfd63b5aaad0690aebf8ee7aa', 'wait'],
+  // Since 0.14.
+  ['64fd15ee4a7600c242387dec93bcddba028f0bc1', 'acquire'],
+  ['ac901adfccaed16629c6e6fac616ab8b66aed2d6', 'adopt'],
+  ['99d55797ef08f5c219d84a50775e096dd4f4534d', 'check'],
+  ['c6986e6ec02fab97af7d9de1da9ba35e7da594e9', 'join'],
+  ['a61e0284a35b2f2ebbf67bd7b5ca30d34d3375a2', 'wait'],
 ]);
 
 const ENTER_SHA1 = createHash('sha1').update(enter).digest('hex');
