@@ -1,6 +1,7 @@
 /** Objects of the drop-in share one quorum, but only if nothing that the quorum depends on differs. */
 import { expect, it } from 'vitest';
-import Redlock, { type Settings } from '../../../src/node-redlock.ts';
+import type { Instance } from '../../../src/client/instance.ts';
+import Redlock, { Lock, type Settings } from '../../../src/node-redlock.ts';
 import { advanceTime, flushPending, quorumFixture } from '../../support/redlock/quorum.ts';
 
 const ONCE = { retryCount: 0 };
@@ -79,9 +80,20 @@ it("with tolerate, using() doesn't fail because one server has lost the lock", a
   expect(await redlock.using(['a'], 1_000, async () => nodes[2]!.engine.call('DEL', 'a'))).toBe(1);
 });
 
-it('an object keeps its own waitForDisk, which fails without an AOF', async () => {
-  const { create } = await afterObjectWith({});
-  expect(await getsLockAtOnce(create({ waitForDisk: true }))).toBe(false);
+it('an object keeps its own waitForDisk, also for a rebuilt lock', async () => {
+  const { trueClock, nodes } = quorumFixture(1);
+  const { instance } = nodes[0]!;
+  const onDisk: string[] = [];
+  const evaluateOnDisk: Instance['evaluateOnDisk'] = async (script, keys, args, { signal }) => {
+    onDisk.push(script.name);
+    return instance.evaluate(script, keys, args, signal);
+  };
+  const client = { ...instance, evaluateOnDisk, [Symbol.for('tidelock.world')]: trueClock };
+  const { value, expiration } = await new Redlock([client]).acquire(['a'], 1_000);
+  const durable = new Redlock([client], { waitForDisk: true });
+  await new Lock(durable, ['a'], value, [], expiration).extend(2_000);
+  await durable.acquire(['b'], 1_000);
+  expect([...new Set(onDisk)]).toEqual(['touch', 'acquire-v2']);
 });
 
 it('an object keeps its own db', async () => {

@@ -72,7 +72,7 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
       extend: vote,
       join: vote,
       raise: followUp,
-      touch: { firstKey: 'any', args: layout, isUnbatched: true },
+      touch: { firstKey: 'any', args: layout, onDiskWithinMs, isUnbatched: true },
       release: { ...withRecord, args: [...args, String(options.tombstoneMs), publish] },
       unlock: { firstKey: 'record', args: [...layout, publish] },
       inspect: recovery,
