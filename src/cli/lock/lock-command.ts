@@ -1,6 +1,9 @@
 /** Splits the arguments of `tidelock lock`, whose options may come before or after the lock's name. */
 import { Command, type ParseOptionsResult } from 'commander';
 
+/** Command lines that were written before these options existed pass them on to the command, and must keep working. */
+const LATER_OPTIONS = ['--max-ttl', '--wait-for-disk', '--tolerate-data-loss', '--clock-rate-bound'];
+
 /** Needs `passThroughOptions()`, which makes commander stop at the first operand. */
 export class LockCommand extends Command {
   override parseOptions(args: string[]): ParseOptionsResult {
@@ -17,9 +20,10 @@ export class LockCommand extends Command {
    * rsync would lose its dry run, or the lock would be taken on another server.
    */
   #rejectAmbiguousOptions([command, ...args]: readonly string[]): void {
+    const options = this.options.filter(({ long = '' }) => !LATER_OPTIONS.includes(long));
     const isOwn = (arg: string) =>
       arg === '--' ||
-      this.options.some(({ long, short }) => arg.split('=')[0] === long || arg.slice(0, 2) === short);
+      options.some(({ long, short }) => arg.split('=')[0] === long || arg.slice(0, 2) === short);
     const argument = args.find(isOwn);
     if (argument !== undefined)
       this.error(

@@ -26,7 +26,7 @@ import type { LockTelemetry } from './telemetry/event-reporter.ts';
  *   `signal`. Use it if two holders would only waste work, if {@link transactionFence} guards all your writes, or together with
  *   `tolerate: { dataLoss }`.
  *
- * With the last two, fencing tokens can go back after data loss, if the server's clock has gone back by more than its downtime.
+ * With the last two, fencing tokens can go back after data loss, if the server's clock is behind by more than its downtime.
  */
 export type RestartSign = 'record' | 'run-id' | 'disk' | 'nothing';
 

@@ -144,6 +144,7 @@ it('prints a clear error for invalid input or an outage, and leaves no lock', as
 it.each([
   ['lock job -n -- echo -e -n --url --', '--url --'],
   ['lock -n -- job echo -n --url', '--url'],
+  ['lock job -n echo a --max-ttl 5', 'a --max-ttl 5\n'],
   ['lock job -n echo a --help -x', 'a --help -x\n'],
 ])("leaves the options after the command's name to that command: %s", async (line, stdout) => {
   expect(await cli.run(line.split(' '), '', { REDIS_URL: url })).toEqual({ code: 0, stdout, stderr: '' });

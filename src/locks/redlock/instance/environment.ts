@@ -10,7 +10,7 @@ export function seemsProduction(host: string | undefined, isEngine: boolean): bo
   const isRemote = host !== undefined && host !== '0.0.0.0' && !isLoopback(host);
   const mode = (mayReadVariable('NODE_ENV') && process.env.NODE_ENV) || '';
   if (/^(prod|stag)/i.test(mode)) return isRemote || !isEngine;
-  if (/^(dev|test)/i.test(mode)) return false;
+  if (/^(dev|test|local|ci$)/i.test(mode)) return false;
   // Unlike Jest and Vitest, `node --test` doesn't set NODE_ENV.
   const isTest = mayReadVariable('NODE_TEST_CONTEXT') && process.env.NODE_TEST_CONTEXT !== undefined;
   return isRemote && !isEngine && !isTest;
