@@ -4,6 +4,7 @@ import { ErrorReply } from '../../base/reply.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import { loadInto } from '../../embedded/persistence/load/load.ts';
 import { DatasetWriter } from '../../embedded/persistence/snapshot/dataset-writer.ts';
+import { REDIS_8_8 } from '../../embedded/rdb/rdb-version.ts';
 import { connect } from './connection.ts';
 import type { ServerUrl } from './server-url.ts';
 
@@ -64,9 +65,10 @@ async function waitForSync(replica: Engine, shown: string): Promise<void> {
   );
 }
 
+/** Uses the newest RDB version, because the default one can't store when a consumer was last active. */
 function serializeData({ core }: Engine): Buffer {
   const chunks: Uint8Array[] = [];
-  const writer = new DatasetWriter(core, { isSynchronous: true });
+  const writer = new DatasetWriter(core, { isSynchronous: true, dialect: REDIS_8_8 });
   for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) chunks.push(Buffer.from(chunk));
   writer.end();
   return Buffer.concat(chunks);

@@ -5,7 +5,7 @@
 import { type ByteString, bytes, toBuffer } from '../../base/bytes.ts';
 import { Crc64 } from './crc64.ts';
 import { RDB_TYPE } from './rdb-format.ts';
-import { magicWordOf, type RdbDialect, REDIS_7_0, REDIS_8_8 } from './rdb-version.ts';
+import { isBorrowedType, magicWordOf, type RdbDialect, REDIS_7_0, REDIS_8_8 } from './rdb-version.ts';
 
 const VERSION_BYTES = 2;
 /** The size of the version and the checksum together, in bytes. */
@@ -40,6 +40,7 @@ function rdbVersionForType(type: number | undefined, dialect: RdbDialect): numbe
 export interface VerifiedPayload {
   /** The payload's bytes, including the footer. */
   readonly content: Buffer;
+  /** Whether the value's type byte has Valkey's meaning. */
   readonly isValkey: boolean;
   readonly version: number;
 }
@@ -63,5 +64,6 @@ export function verifyPayload(
       .update(content.subarray(0, end + VERSION_BYTES))
       .digest()
       .equals(checksum);
-  return isIntact ? { content, isValkey: magicWord === 'VALKEY', version } : undefined;
+  const isValkey = magicWord === 'VALKEY' && !isBorrowedType(content[0]!, version);
+  return isIntact ? { content, isValkey, version } : undefined;
 }

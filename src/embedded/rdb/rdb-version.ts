@@ -100,6 +100,14 @@ export const VALKEY_9_0: RdbDialect = {
 
 export const VALKEY_9_1: RdbDialect = { ...VALKEY_9_0, padsBackLengths: false };
 
+/**
+ * Whether a type byte in a Valkey file or payload has Redis's meaning. Valkey has no type for a stream with released
+ * entries or idempotency state, so tidelock writes that of Redis 8.8, which Valkey's version 80 leaves unused.
+ */
+export function isBorrowedType(type: number, version: number): boolean {
+  return type === RDB_TYPE.stream5 && version === VALKEY_9_0.version;
+}
+
 /** Infers from a payload's version whether it comes from Redis or Valkey. Unlike files, payloads have no magic word. */
 export function magicWordOf(payloadVersion: number): RdbDialect['magicWord'] {
   return payloadVersion < FIRST_VALKEY_VERSION ? 'REDIS' : 'VALKEY';

@@ -8,6 +8,7 @@ import { Crc64 } from '../crc64.ts';
 import { NeedMoreBytes, RdbCorruptionError } from '../rdb-corruption-error.ts';
 import { FIRST_OPCODE, FIRST_VERSION_WITH_CHECKSUM, MAGIC_LENGTH, OPCODE } from '../rdb-format.ts';
 import { RdbReader } from '../rdb-reader.ts';
+import { isBorrowedType } from '../rdb-version.ts';
 import { readPreGaLibrary } from '../value/library.ts';
 import { readModuleName, skipModuleItems } from '../value/module.ts';
 import type { RdbCollection, RdbValue } from '../value/rdb-value.ts';
@@ -219,9 +220,13 @@ export class RdbParser {
     this.#isValkey = name === 'VALKEY';
   }
 
+  #isValkeyType(type: number): boolean {
+    return this.#isValkey && !isBorrowedType(type, this.#version);
+  }
+
   #readEntry(opcode: number): void {
     const reader = this.#reader;
-    if (isValueType(opcode, this.#isValkey)) this.#readKey(opcode);
+    if (isValueType(opcode, this.#isValkeyType(opcode))) this.#readKey(opcode);
     else if (opcode === OPCODE.expiryMs)
       this.#metadata = { ...this.#metadata, expiresAtMs: reader.readInt64() };
     else if (opcode === OPCODE.expirySeconds)
@@ -343,10 +348,11 @@ export class RdbParser {
     const reader = this.#reader;
     const key = reader.readString();
     const droppedParts = this.#droppedKeyParts;
-    const collection = this.#visitor.onNextPart && openCollection(reader, type, this.#isValkey);
+    const isValkey = this.#isValkeyType(type);
+    const collection = this.#visitor.onNextPart && openCollection(reader, type, isValkey);
     const value = collection
       ? this.#readPart(collection)
-      : readValue(reader, type, { isValkey: this.#isValkey, templates: this.#templates, droppedParts });
+      : readValue(reader, type, { isValkey, templates: this.#templates, droppedParts });
     this.#lastKey = key;
     const metadata = this.#metadata;
     this.#metadata = NO_METADATA;

@@ -96,7 +96,7 @@ export function ineffectiveCommands(): readonly string[] {
     .map(({ fullName }) => fullName);
 }
 
-function seeded(compat: CompatServer | undefined) {
+export function seeded(compat: CompatServer | undefined) {
   const engine = new Engine({ ...(compat && { compat }), world: new ManualWorld({ startMs: START_MS }) });
   const connection = new EngineConnection(engine);
   for (const request of SEED_DATA) connection.call(request);
