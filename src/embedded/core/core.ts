@@ -153,6 +153,7 @@ export class Core implements ExecutorHost {
     if (session.isMonitor) this.observer.setMonitor(session, false);
     this.replication.ifCreated?.replicas.onDisconnect(session);
     this.limits.clientMemory?.forget(session);
+    this.limits.eviction?.overhead.forget(session);
     if (session.tracking !== undefined) this.tracking.stop(session);
   }
 

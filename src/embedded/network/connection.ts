@@ -13,7 +13,7 @@ import { formatClientLine } from '../core/client/client-line.ts';
 import type { Peer, PeerInfo, Session } from '../core/client/session.ts';
 import type { Command } from '../core/command/command.ts';
 import type { Core } from '../core/core.ts';
-import { type ClientClass, OutputLimitMonitor } from '../core/parameter/output-limit.ts';
+import { type OutputLimit, OutputLimitMonitor } from '../core/parameter/output-limit.ts';
 import type { LostReplyError } from '../core/port/reply-loss.ts';
 import { reportInternalError } from '../core/run/internal-error.ts';
 import { RequestDecoder } from '../wire/decoder.ts';
@@ -29,6 +29,14 @@ import { Prefetcher } from './prefetch.ts';
  * reading stopped early.
  */
 const MAX_UNREAD_OUTPUT_BYTES = 256 * 1024 * 1024;
+/** The limit for monitors if `normal` clients have none. Unlike replies, their output doesn't stop when reading does. */
+const MONITOR_OUTPUT_LIMIT: OutputLimit = {
+  hardBytes: MAX_UNREAD_OUTPUT_BYTES,
+  softBytes: 0,
+  softSeconds: 0,
+};
+/** The limit until a client authenticates. It has room for about 2,000 NOAUTH errors. */
+const UNAUTHENTICATED_OUTPUT_LIMIT: OutputLimit = { hardBytes: 64 * 1024, softBytes: 0, softSeconds: 0 };
 /**
  * While a client is blocked on a command, the server reads at most this many bytes of further input from it. The rest
  * stays in the socket.
@@ -182,9 +190,8 @@ export class Connection implements Peer {
     this.#closeIfInputEnded();
   }
 
-  /** Called when the transport has sent everything that was written. */
+  /** Called when the transport has room for more output. */
   onDrain(): void {
-    if (this.#transport.pendingBytes > 0) return;
     this.#runRequestsIfIdle();
     this.flush();
   }
@@ -466,7 +473,7 @@ export class Connection implements Peer {
   /** Closes the connection when its client leaves more output unread than `client-output-buffer-limit` allows. */
   #enforceOutputLimit(): boolean {
     const core = this.#core;
-    const limit = core.limits.outputLimits[clientClassOf(this.session)];
+    const limit = outputLimitFor(core, this.session);
     if (limit.hardBytes === 0 && limit.softBytes === 0) return false;
     const unreadBytes = this.#transport.pendingBytes + this.#writer.length;
     const waitMs = this.#outputLimitMonitor.remainingGraceMs(unreadBytes, limit, core.world);
@@ -513,9 +520,14 @@ function createBlackHole({ addr, laddr, fd }: Transport): Transport {
   };
 }
 
-function clientClassOf({ isReplica, isSubscribed }: Session): ClientClass {
-  if (isReplica) return 'slave';
-  return isSubscribed ? 'pubsub' : 'normal';
+function outputLimitFor({ limits }: Core, session: Session): OutputLimit {
+  if (!session.hasEverAuthenticated) return UNAUTHENTICATED_OUTPUT_LIMIT;
+  if (session.isReplica) return limits.replicaOutputLimit;
+  const { normal, pubsub } = limits.outputLimits;
+  if (session.isSubscribed) return pubsub;
+  return session.isMonitor && normal.hardBytes === 0 && normal.softBytes === 0
+    ? MONITOR_OUTPUT_LIMIT
+    : normal;
 }
 
 /** Returns the size of a request in RESP. */

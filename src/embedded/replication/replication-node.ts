@@ -207,6 +207,8 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
     const { backlog } = this.stream.history;
     const size = this.core.config['repl-backlog-size'];
     if (backlog !== undefined && backlog.limitBytes !== size) backlog.resize(size);
+    // WAITAOF fails if the AOF has been turned off.
+    this.replicas.scheduleAckCheck();
   }
 
   applyReceivedWrites(): void {
@@ -228,6 +230,10 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
   onAofSynced(): void {
     this.replicas.scheduleAckCheck();
     this.#masterLink?.onAofSynced();
+  }
+
+  onPauseEnd(): void {
+    this.#masterLink?.onPauseEnd();
   }
 
   /** Sends this engine's offset to its master. */

@@ -8,6 +8,7 @@ import {
 import { ErrorReply } from '../../../base/reply.ts';
 import { rewordForProduct } from '../../compat/valkey-messages.ts';
 import { integerArg } from '../../core/command/argument.ts';
+import { AOF_DISABLED } from '../../core/port/aof-sync.ts';
 import { command } from '../../core/run/handler.ts';
 
 const WAIT_ON_REPLICA = new ErrorReply(
@@ -34,15 +35,14 @@ export const wait = command(
     const replicas = integerArg(argv[1]);
     const timeoutMs = integerArg(argv[2], TIMEOUT_NOT_INTEGER);
     if (timeoutMs < 0) throw TIMEOUT_NEGATIVE;
+    if (server.compat.limitsTimeouts && timeoutMs + server.keyspace.nowMs() >= 2 ** 63)
+      throw TIMEOUT_TOO_LARGE;
     return server.replication.get()?.replicas.wait(session, { replicas, timeoutMs }) ?? 0;
   },
 );
 
 const WAITAOF_ON_REPLICA = new ErrorReply(
   'ERR WAITAOF cannot be used with replica instances. Please also note that writes to replicas are just local and are not propagated.',
-);
-const AOF_DISABLED = new ErrorReply(
-  'ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.',
 );
 const NOT_0_OR_1 = new ErrorReply('ERR value is out of range, value must between 0 and 1');
 

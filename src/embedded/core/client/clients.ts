@@ -28,7 +28,9 @@ export interface ClientsHost {
   readonly stats: { connectionsReceived: number };
   /** Undefined unless cluster mode is enabled. */
   readonly cluster: object | undefined;
-  readonly replication: { readonly ifCreated: { readonly masterSession: Session | undefined } | undefined };
+  readonly replication: {
+    readonly ifCreated: { readonly masterSession: Session | undefined; onPauseEnd(): void } | undefined;
+  };
   readonly executor: { resumePostponed(): void };
   /** Removes a disconnecting client from the other parts of the engine. */
   forgetSession(session: Session): void;
@@ -126,7 +128,7 @@ export class Clients {
    */
   #recomputePause(): void {
     const { pause: before } = this;
-    const { world, executor } = this.#host;
+    const { world, executor, replication } = this.#host;
     before?.expiryTimer.cancel();
     this.#dropExpiredPauses();
     const demands = [...this.#pauses.values()];
@@ -138,6 +140,7 @@ export class Clients {
     this.pause = demands.length === 0 ? undefined : { mode, expiresAtMs, expiryTimer: timer() };
     if (before !== undefined && this.pause?.mode !== before.mode && mode === 'write')
       world.defer(() => executor.resumePostponed());
+    if (before !== undefined && this.pause === undefined) replication.ifCreated?.onPauseEnd();
   }
 
   /** Disconnects clients that have been idle for longer than the `timeout` setting. */

@@ -139,6 +139,8 @@ export class Session {
   /** The client's ACL user. Undefined for in-process callers, which have all permissions. */
   user: User | undefined;
   authenticated: boolean;
+  /** Unlike `authenticated`, this stays true after RESET. */
+  hasEverAuthenticated = false;
   transaction: Transaction | undefined;
   /** The watched keys, by database. `isWatchedKeyModified` is set when one of them is modified. */
   readonly watchedKeysByDb = new Map<Database, Set<ByteString>>();
@@ -236,6 +238,7 @@ export class Session {
 
   /** Call this after changing any field that `guardFlags` depends on. */
   refreshGuardFlags(): void {
+    this.hasEverAuthenticated ||= this.authenticated;
     this.guardFlags =
       (this.authenticated ? 0 : GUARD_FLAGS.auth) |
       (this.transaction === undefined ? 0 : GUARD_FLAGS.multi) |

@@ -11,7 +11,8 @@ import { deletionCommand, type EffectStream } from '../command/effect.ts';
 import type { Keyspace } from '../key/keyspace.ts';
 import type { Config } from '../parameter/config.ts';
 import { CandidatePool, type KeyLocation } from './candidate-pool.ts';
-import { estimateOverheadBytes, type MemoryConsumers } from './used-memory.ts';
+import { Overhead } from './overhead.ts';
+import type { MemoryConsumers } from './used-memory.ts';
 
 /** Check the time limit once per this many evictions. */
 const EVICTIONS_PER_TIME_CHECK = 16;
@@ -31,14 +32,13 @@ export interface EvictionHost extends MemoryConsumers {
   readonly stats: { evictedKeys: number };
   readonly replication: { readonly ifCreated: { readonly isReplica: boolean } | undefined };
   readonly clients: MemoryConsumers['clients'] & { readonly pause: object | undefined };
-  readonly executor: { runInternalWork(work: () => void): void };
+  readonly executor: MemoryConsumers['executor'] & { runInternalWork(work: () => void): void };
 }
 
 export class Eviction {
+  readonly overhead: Overhead;
   readonly #host: EvictionHost;
   readonly #dataSize: DatasetSize;
-  /** Memory used by client buffers, scripts and other overhead, as last measured by the cron. */
-  #overheadBytes = 0;
   readonly #policy: EvictionPolicy;
   #resumeTimer: Timer | undefined;
   /** The key that is being evicted, which `keyModified` doesn't need to measure again. */
@@ -51,7 +51,7 @@ export class Eviction {
     this.#dataSize = { bytes: 0, fieldNames: keyspace.fieldNames };
     memory.hasMaxmemory = true;
     for (const db of keyspace.databases) db.trackKeySizes(this.#dataSize);
-    this.#overheadBytes = estimateOverheadBytes(host);
+    this.overhead = new Overhead(host);
   }
 
   /** The total size of all keys and values. */
@@ -61,7 +61,7 @@ export class Eviction {
 
   /** Called by the cron. Measures the overhead again, and evicts keys even if no requests arrive. */
   tick(): void {
-    this.#overheadBytes = estimateOverheadBytes(this.#host);
+    this.overhead.measure();
     const { executor, keyspace } = this.#host;
     if (!keyspace.isLoading && this.isOverLimit()) executor.runInternalWork(() => this.run());
   }
@@ -74,7 +74,7 @@ export class Eviction {
     const { config, memory, replication, clients } = this.#host;
     if (clients.pause !== undefined) return false;
     if (replication.ifCreated?.isReplica && config['replica-ignore-maxmemory']) return false;
-    if (this.#dataSize.bytes + this.#overheadBytes > config.maxmemory) return true;
+    if (this.#dataSize.bytes + this.overhead.bytes > config.maxmemory) return true;
     if (memory.isFull) memory.isFull = false;
     return false;
   }
@@ -93,6 +93,7 @@ export class Eviction {
     const { memory, world } = this.#host;
     const limitMs = evictionTimeLimitMs(this.#host.config['maxmemory-eviction-tenacity']);
     let startMs: number | undefined;
+    this.overhead.subtractReleased();
     for (let evicted = 1; this.isOverLimit(); evicted++) {
       const victim = this.#policy.chooseKey();
       if (victim === undefined) {

@@ -3,6 +3,7 @@ import { ClientMemory, type ClientMemoryHost } from '../client/client-memory.ts'
 import {
   formatOutputLimits,
   NO_OUTPUT_LIMITS,
+  type OutputLimit,
   type OutputLimits,
   parseOutputLimits,
 } from '../parameter/output-limit.ts';
@@ -30,6 +31,15 @@ export class MemoryLimits {
 
   constructor(host: MemoryLimitsHost) {
     this.#host = host;
+  }
+
+  /** The output limit for replicas. As in Redis, it is at least the backlog's size, or a partial resync could never finish. */
+  get replicaOutputLimit(): OutputLimit {
+    const limit = this.outputLimits.slave;
+    const backlogBytes = this.#host.config['repl-backlog-size'];
+    return limit.hardBytes > 0 && limit.hardBytes < backlogBytes
+      ? { ...limit, hardBytes: backlogBytes }
+      : limit;
   }
 
   /** Applies the current configuration. Call this at startup and whenever one of these settings changes. */

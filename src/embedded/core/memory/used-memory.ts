@@ -14,8 +14,8 @@ import {
   KEY_OVERHEAD_BYTES,
 } from '../../keyspace/usage/key-sizes.ts';
 import type { MemoryGuard, ProcessMemory } from '../../keyspace/usage/memory-guard.ts';
-import { type ClientSizeContext, estimateClientBytes } from '../client/client-size.ts';
-import type { Session } from '../client/session.ts';
+import { type ClientSizeContext, estimateClientBytes, freeQueryBufferBytes } from '../client/client-size.ts';
+import type { PeerInfo, Session } from '../client/session.ts';
 
 /** The memory used by an empty engine. */
 const EMPTY_ENGINE_BYTES = 50_000;
@@ -28,10 +28,14 @@ const PROCESS_MEMORY_CACHE_MS = 100;
 export interface MemoryUsage {
   /** The highest `totalBytes` measured so far. */
   readonly peakBytes: number;
-  /** Total usage, which is what `maxmemory` limits. */
+  /** Total usage. `maxmemory` limits all of it except `exemptBytes`. */
   readonly totalBytes: number;
   readonly startupBytes: number;
   readonly clientBytes: number;
+  /** The part of `clientBytes` that belongs to replicas. */
+  readonly replicaBytes: number;
+  /** The part of `clientBytes` that replicas, subscribers and monitors haven't read yet. */
+  readonly exemptBytes: number;
   readonly scriptBytes: number;
   readonly functionBytes: number;
   readonly keyCount: number;
@@ -49,6 +53,7 @@ export interface MemoryConsumers extends ClientSizeContext {
     readonly fieldNames: StringPool;
   };
   readonly clients: { readonly sessions: ReadonlyMap<number, Session> };
+  readonly executor: { readonly client: Session | undefined };
   readonly scripts: { readonly ifCreated: StoredScripts | undefined };
   /** `eviction` is defined if `maxmemory` is set. It tracks the size of the data, which then needn't be estimated. */
   readonly limits: { readonly eviction: { readonly dataBytes: number } | undefined };
@@ -62,7 +67,16 @@ interface StoredScripts {
 
 export function measureMemoryUsage(consumers: MemoryConsumers): MemoryUsage {
   const dataBytes = consumers.limits.eviction?.dataBytes ?? estimateDataBytes(consumers);
-  const clientBytes = estimateAllClientsBytes(consumers);
+  let clientBytes = 0;
+  let replicaBytes = 0;
+  let exemptBytes = 0;
+  for (const session of consumers.clients.sessions.values()) {
+    const peerInfo = session.peer.describe();
+    const bytes = estimateOwnBytes(consumers, session, peerInfo);
+    clientBytes += bytes;
+    if (session.isReplica) replicaBytes += bytes;
+    exemptBytes += exemptOutputBytes(session, peerInfo);
+  }
   const scriptBytes = consumers.scripts.ifCreated?.usage().sourceBytes ?? 0;
   const functionBytes = consumers.scripts.ifCreated?.functions.usage().bytes ?? 0;
   let keyCount = 0;
@@ -81,6 +95,8 @@ export function measureMemoryUsage(consumers: MemoryConsumers): MemoryUsage {
     totalBytes,
     startupBytes: EMPTY_ENGINE_BYTES,
     clientBytes,
+    replicaBytes,
+    exemptBytes,
     scriptBytes,
     functionBytes,
     keyCount,
@@ -108,15 +124,31 @@ export function readProcessMemory({
   return memory.cachedProcessMemory;
 }
 
-/** Returns the memory used by everything except the keyspace. */
-export function estimateOverheadBytes(consumers: MemoryConsumers): number {
-  const functions = consumers.scripts.ifCreated?.functions.usage().bytes ?? 0;
-  return (
-    EMPTY_ENGINE_BYTES +
-    estimateAllClientsBytes(consumers) +
-    (consumers.scripts.ifCreated?.usage().sourceBytes ?? 0) +
-    functions
-  );
+/** Returns the memory used by everything except the keyspace and the clients. */
+export function estimateFixedBytes({ scripts: { ifCreated: scripts } }: MemoryConsumers): number {
+  return EMPTY_ENGINE_BYTES + (scripts?.usage().sourceBytes ?? 0) + (scripts?.functions.usage().bytes ?? 0);
+}
+
+/** Returns how much of a client's memory counts towards `maxmemory`. */
+export function estimateCountedBytes(consumers: MemoryConsumers, session: Session): number {
+  const peerInfo = session.peer.describe();
+  return estimateOwnBytes(consumers, session, peerInfo) - exemptOutputBytes(session, peerInfo);
+}
+
+/** Leaves out the shared query buffer that the running client has borrowed, or INFO would report more than `maxmemory`. */
+function estimateOwnBytes(consumers: MemoryConsumers, session: Session, peerInfo: PeerInfo): number {
+  const isBorrowing = consumers.compat.sharesRequestRoom && consumers.executor.client === session;
+  const borrowedBytes = isBorrowing ? freeQueryBufferBytes(consumers, session, peerInfo) : 0;
+  return estimateClientBytes(consumers, session, peerInfo) - borrowedBytes;
+}
+
+/**
+ * The output of replicas, subscribers and monitors grows with other clients' commands, and even with evictions. If it
+ * counted towards `maxmemory`, one stalled peer could evict every key, so only the output limits apply to it.
+ * redis-server exempts only replicas.
+ */
+function exemptOutputBytes(session: Session, { outputBytes }: PeerInfo): number {
+  return session.isReplica || session.isSubscribed || session.isMonitor ? outputBytes : 0;
 }
 
 /** Estimates the data size from a sample of keys, since sizes are only tracked when `maxmemory` is set. */
@@ -132,11 +164,5 @@ function estimateDataBytes({ keyspace: { databases, fieldNames } }: MemoryConsum
       });
     if (looked > 0) sum += Math.round((bytes * db.size) / looked);
   }
-  return sum;
-}
-
-function estimateAllClientsBytes(consumers: MemoryConsumers): number {
-  let sum = 0;
-  for (const session of consumers.clients.sessions.values()) sum += estimateClientBytes(consumers, session);
   return sum;
 }

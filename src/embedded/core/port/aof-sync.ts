@@ -3,7 +3,11 @@
  * (group commit).
  */
 
-import type { ErrorReply } from '../../../base/reply.ts';
+import { ErrorReply } from '../../../base/reply.ts';
+
+export const AOF_DISABLED = new ErrorReply(
+  'ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.',
+);
 
 /** How much has been appended to the AOF, in bytes, across all of its files. */
 export interface AofProgress {

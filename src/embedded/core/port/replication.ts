@@ -74,6 +74,8 @@ export interface Replication {
   getInfo(): ReplicationInfo;
   /** Called after each fsync of the AOF. */
   onAofSynced(): void;
+  /** Called when no pause is in effect any more, so that a replica applies the writes that it has held back. */
+  onPauseEnd(): void;
   /** Call this after a configuration change. */
   onConfigured(): void;
   close(): void;

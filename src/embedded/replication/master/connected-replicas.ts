@@ -10,6 +10,7 @@ import { HOUSEKEEPING, type Timer } from '../../../base/world.ts';
 import type { Session } from '../../core/client/session.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import type { Outcome } from '../../core/command/outcome.ts';
+import { AOF_DISABLED } from '../../core/port/aof-sync.ts';
 import type { FailoverOptions, Replicas, SyncRequest } from '../../core/port/replication.ts';
 import type { LocalLink } from '../replica/local-link.ts';
 import { addressOf, type ReplicaInfo } from '../state/info.ts';
@@ -72,11 +73,12 @@ export class ConnectedReplicas implements Replicas {
   readonly #shutdownWait: ShutdownWait;
   readonly #fullSync: FullSync;
   #checkTimer: Timer | undefined;
-  #pingedAtMs = 0;
+  #pingedAtMs: number;
   #lastReplicaLeftAtMs = 0;
 
   constructor(owner: ReplicaOwner) {
     this.#owner = owner;
+    this.#pingedAtMs = owner.core.world.nowMs();
     this.#ackWaiters = new AckWaiters(owner.core.executor);
     this.#fullSync = new FullSync(owner, () => this.#remotesInState('wait_bgsave'));
     const all = (): readonly ReplicaInfo[] => this.replicaInfos;
@@ -197,9 +199,10 @@ export class ConnectedReplicas implements Replicas {
   waitForAof(session: Session, options: Parameters<Replicas['waitForAof']>[1]): Outcome {
     for (const link of this.#links) link.catchUp();
     const { replicationOffset } = session;
-    const { logSync } = this.#owner.core;
+    const { logSync, config } = this.#owner.core;
     const takenBytes = logSync.progress()?.appendedBytes ?? 0;
     const checkProgress = (): WaitProgress => {
+      if (options.isLocal && !config.appendonly) return { reply: AOF_DISABLED, isSatisfied: true };
       const isSynced = (logSync.progress()?.syncedBytes ?? -1) >= takenBytes;
       const online = this.replicaInfos.filter(({ state }) => state === 'online');
       const count = online.filter(({ fsyncedOffset }) => fsyncedOffset >= replicationOffset).length;
@@ -278,6 +281,7 @@ export class ConnectedReplicas implements Replicas {
   }
 
   onDisconnect(session: Session): void {
+    this.#remotes.get(session)?.onDisconnect();
     if (!this.#remotes.delete(session) || !session.isReplica) return;
     this.#shutdownWait.resolveIfCaughtUp();
     if (this.#remotesInState().length === 0) this.#owner.stream.feed.setRemoteSender(undefined);
@@ -363,9 +367,7 @@ export class ConnectedReplicas implements Replicas {
     const { 'repl-timeout': timeoutSeconds, 'repl-ping-replica-period': periodSeconds } = core.config;
     for (const replica of this.#remotesInState()) {
       if (replica.state === 'wait_bgsave') replica.send('\n');
-      const isLost =
-        replica.state === 'online' && !replica.usesLegacySync && replica.lagSeconds > timeoutSeconds;
-      if (!isLost) continue;
+      if (replica.stalledSeconds <= timeoutSeconds) continue;
       core.log.write(
         'warning',
         `Disconnecting timedout replica: ${replica.address.host}:${replica.address.port}`,

@@ -5,7 +5,9 @@
 
 import type { Session } from '../../core/client/session.ts';
 import type { Core } from '../../core/core.ts';
+import { OutputLimitMonitor } from '../../core/parameter/output-limit.ts';
 import type { ServerAddress } from '../../core/port/replication.ts';
+import { GrowingBuffer } from '../../wire/growing-buffer.ts';
 import type { ReplicaInfo } from '../state/info.ts';
 
 export class RemoteReplica {
@@ -34,8 +36,10 @@ export class RemoteReplica {
   keylessSnapshotContents: 'functions' | 'nothing' | undefined;
   readonly #core: Core;
   /** The writes since the snapshot began, which are sent after it. */
-  #bufferedWrites: Buffer[] = [];
-  #bufferedBytes = 0;
+  #bufferedWrites = new GrowingBuffer();
+  readonly #bufferLimitMonitor = new OutputLimitMonitor();
+  /** The snapshot chunk that the replica hasn't accepted yet. */
+  #unsentChunk: { readonly sinceMs: number; readonly resolve: () => void } | undefined;
   /** The buffered snapshot, for a replica that needs its length in advance. */
   #snapshot: Buffer[] = [];
   #eofMark = '';
@@ -61,6 +65,12 @@ export class RemoteReplica {
     return Math.floor((this.#core.world.nowMs() - this.acknowledgedAtMs) / 1000);
   }
 
+  /** The seconds for which the replica has neither acknowledged writes nor accepted more of its snapshot. */
+  get stalledSeconds(): number {
+    if (this.#unsentChunk === undefined) return this.usesLegacySync ? 0 : this.lagSeconds;
+    return Math.floor((this.#core.world.nowMs() - this.#unsentChunk.sinceMs) / 1000);
+  }
+
   send(bytes: Buffer | string, sent?: () => void): void {
     this.#core.stats.replicaBytes += bytes.length;
     this.session.peer.send?.(typeof bytes === 'string' ? Buffer.from(bytes) : bytes, sent);
@@ -70,10 +80,18 @@ export class RemoteReplica {
   sendOrBuffer(bytes: Buffer): void {
     if (this.state === 'online') this.send(bytes);
     if (this.state !== 'send_bulk') return;
-    this.#bufferedWrites.push(bytes);
-    this.#bufferedBytes += bytes.length;
-    const { hardBytes } = this.#core.limits.outputLimits.slave;
-    if (hardBytes > 0 && this.#bufferedBytes > hardBytes) this.session.peer.close({ flush: false });
+    const { limits, log, world } = this.#core;
+    const length = this.#bufferedWrites.length + bytes.length;
+    if (this.#bufferLimitMonitor.remainingGraceMs(length, limits.replicaOutputLimit, world) !== 0) {
+      this.#bufferedWrites.append(bytes, 0, bytes.length);
+      return;
+    }
+    const { host, port } = this.address;
+    log.write(
+      'warning',
+      `Disconnecting replica ${host}:${port}: the writes during its full sync exceed client-output-buffer-limit`,
+    );
+    this.session.peer.close({ flush: false });
   }
 
   /** Accepts a partial resync, and sends the missing part of the backlog. */
@@ -92,10 +110,21 @@ export class RemoteReplica {
   }
 
   /** Sends or buffers the next chunk of the snapshot. Resolves when the caller may continue. */
-  sendSnapshotChunk(chunk: Buffer): Promise<void> {
-    if (this.#eofMark !== '') return new Promise((resolve) => this.send(chunk, resolve));
-    this.#snapshot.push(chunk);
-    return Promise.resolve();
+  async sendSnapshotChunk(chunk: Buffer): Promise<void> {
+    if (this.#eofMark === '') {
+      this.#snapshot.push(chunk);
+      return;
+    }
+    await new Promise<void>((resolve) => {
+      this.#unsentChunk = { sinceMs: this.#core.world.nowMs(), resolve };
+      this.send(chunk, resolve);
+    });
+    this.#unsentChunk = undefined;
+  }
+
+  /** Lets the snapshot continue without this replica. */
+  onDisconnect(): void {
+    this.#unsentChunk?.resolve();
   }
 
   endSnapshot(): void {
@@ -122,8 +151,8 @@ export class RemoteReplica {
     this.state = 'online';
     this.#awaitsSnapshotAck = false;
     this.acknowledgedAtMs = this.#core.world.nowMs();
-    for (const bytes of this.#bufferedWrites) this.send(bytes);
-    this.#bufferedWrites = [];
-    this.#bufferedBytes = 0;
+    const { bytes, length } = this.#bufferedWrites;
+    this.#bufferedWrites = new GrowingBuffer();
+    if (length > 0) this.send(bytes.subarray(0, length));
   }
 }

@@ -19,6 +19,9 @@ const MAX_QUEUED_UNITS = 10_000;
 const MAX_QUEUED_BYTES = 4 * 1024 * 1024;
 /** If simulated lag holds back more than this, the replica is disconnected like one that reads too slowly. */
 const MAX_DELAYED_BYTES = 256 * 1024 * 1024;
+/** If a pause holds back more writes than this, the replica disconnects, and resyncs when the pause ends. */
+const MAX_PAUSED_UNITS = 100_000;
+const MAX_PAUSED_BYTES = 32 * 1024 * 1024;
 /** The length of `+CONTINUE` with a replication ID, which is the least that a replica receives. */
 const PSYNC_REPLY_BYTES = 52;
 
@@ -51,6 +54,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
   #isClosed = false;
   /** Set if the replica couldn't apply the master's writes. It then stays disconnected. */
   #hasApplyFailed = false;
+  #reconnectsAfterPause = false;
   #isApplying = false;
   #isDelivering = false;
   #deliveryTimer: Timer | undefined;
@@ -110,6 +114,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
   }
 
   cut(): void {
+    this.#reconnectsAfterPause = false;
     if (!this.isUp) return;
     if (this.#isDelivering || this.#deliveryTimer !== undefined) this.applyReceivedWrites();
     const nowMs = this.#nowMs;
@@ -135,11 +140,27 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
     this.#queuedBytes += unit.bytes.length;
     if (this.#queue.length > MAX_QUEUED_UNITS || this.#queuedBytes > MAX_QUEUED_BYTES)
       this.applyReceivedWrites();
-    if (this.#queuedBytes > MAX_DELAYED_BYTES) this.cut();
+    if (this.#isPaused && (this.#queue.length > MAX_PAUSED_UNITS || this.#queuedBytes > MAX_PAUSED_BYTES)) {
+      this.cut();
+      this.#reconnectsAfterPause = true;
+    } else if (this.#queuedBytes > MAX_DELAYED_BYTES) this.cut();
     else if (this.replica.mustApplyImmediately(unit.group)) this.#scheduleDelivery();
   }
 
   applyReceivedWrites(agoMs = 0): void {
+    if (!this.#isPaused) this.#applyQueue(agoMs);
+  }
+
+  onPauseEnd(): void {
+    if (this.#reconnectsAfterPause) this.reconnect();
+    this.#scheduleDelivery();
+  }
+
+  get #isPaused(): boolean {
+    return this.replica.core.clients.pause !== undefined;
+  }
+
+  #applyQueue(agoMs: number): void {
     if (this.isUp) this.master.applyReceivedWrites();
     if (this.#queue.length === 0 || this.#hasApplyFailed || this.#isApplying) return;
     if (this.replica.core.executor.isRunning) return;
@@ -168,7 +189,8 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
   }
 
   close(agoMs = 0): number {
-    this.applyReceivedWrites(agoMs);
+    // A simulated failover loses only the writes that it is told to, even during a pause.
+    this.#applyQueue(agoMs);
     const lost = this.#queue.length;
     this.#setQueue([]);
     this.cut();
@@ -233,6 +255,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
     const from = replica.resyncPosition;
     const missing = master.replicas.backlogSince(from);
     if (missing === undefined) {
+      this.#setQueue([]);
       this.#copyData();
       replica.adoptPosition(master.stream.history);
     } else {
@@ -269,7 +292,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
    */
   #scheduleDelivery(): void {
     const [next] = this.#queue;
-    if (next === undefined || this.#isDelivering) return;
+    if (next === undefined || this.#isDelivering || this.#isPaused) return;
     const { world } = this.master.core;
     const delayMs = next.atMs + this.#lagMs - this.#nowMs;
     this.#deliveryTimer?.cancel();

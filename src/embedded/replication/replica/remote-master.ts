@@ -39,6 +39,8 @@ export class RemoteMaster implements MasterLink {
   #socket: Socket | undefined;
   /** Parses the current connection's stream. Bytes that are still queued for any other reader are dropped. */
   #reader: StreamReader | undefined;
+  /** Input that waits for a script or a pause to end. The socket isn't read meanwhile, so the rest stays with the master. */
+  #heldChunks: Buffer[] = [];
   #heartbeatOrRetryTimer: Timer | undefined;
   #isClosed = false;
   /**
@@ -55,7 +57,7 @@ export class RemoteMaster implements MasterLink {
     follower.core.world.defer(() => this.#connect());
   }
 
-  /** Does nothing, because writes from a socket are applied as they arrive. */
+  /** Does nothing, because writes from a socket are applied as soon as possible. */
   applyReceivedWrites(): void {}
 
   close(): number {
@@ -84,6 +86,11 @@ export class RemoteMaster implements MasterLink {
     if (this.#needsAckAfterFsync) this.acknowledge();
   }
 
+  onPauseEnd(): void {
+    const { world, stall } = this.#follower.core;
+    world.defer(() => stall.run(() => this.#applyHeldChunks()));
+  }
+
   #connect(): void {
     if (this.#isClosed) return;
     const { log, config, stats } = this.#follower.core;
@@ -91,6 +98,7 @@ export class RemoteMaster implements MasterLink {
     log.write('notice', `Connecting to MASTER ${host}:${port}`);
     this.state = 'connecting';
     this.#reader = undefined;
+    this.#heldChunks = [];
     let opening: OpeningSocket;
     try {
       opening = openSocket(config, this.address);
@@ -164,7 +172,7 @@ export class RemoteMaster implements MasterLink {
     this.acknowledge();
     const reader = new StreamReader();
     this.#reader = reader;
-    input.streamTo((chunk) => follower.core.stall.run(() => this.#handleStreamChunk(socket, reader, chunk)));
+    input.streamTo((chunk) => follower.core.stall.run(() => this.#handleStreamChunk(reader, chunk)));
   }
 
   #continuePartialResync({ id }: PsyncReply): void {
@@ -173,21 +181,28 @@ export class RemoteMaster implements MasterLink {
     follower.core.log.write('notice', 'Successful partial resynchronization with master.');
   }
 
-  #handleStreamChunk(socket: Socket, reader: StreamReader, chunk: Buffer): void {
+  #handleStreamChunk(reader: StreamReader, chunk: Buffer): void {
     if (this.#isClosed || reader !== this.#reader) return;
+    this.#heldChunks.push(chunk);
+    this.#applyHeldChunks();
+  }
+
+  #applyHeldChunks(): void {
     const { core } = this.#follower;
+    const socket = this.#socket;
+    const reader = this.#reader;
+    if (this.#isClosed || socket === undefined || reader === undefined || this.#heldChunks.length === 0)
+      return;
     this.#recordContact();
-    if (core.executor.isRunning) {
+    if (core.executor.isRunning || core.clients.pause !== undefined) {
       socket.pause();
-      core.executor.busyScripts.runWhenIdle(() => {
-        this.#handleStreamChunk(socket, reader, chunk);
-        socket.resume();
-      });
+      if (core.executor.isRunning) core.executor.busyScripts.runWhenIdle(() => this.#applyHeldChunks());
       return;
     }
+    socket.resume();
     try {
-      for (const unit of reader.read(chunk, this.#follower.core.world.monotonicMs()))
-        this.#follower.receive(unit);
+      for (const chunk of this.#heldChunks.splice(0))
+        for (const unit of reader.read(chunk, core.world.monotonicMs())) this.#follower.receive(unit);
     } catch (error) {
       core.log.write('warning', `Disconnected from the master: ${(error as Error).message}`);
       this.#reader = undefined;
@@ -220,6 +235,7 @@ export class RemoteMaster implements MasterLink {
       () => {
         if (stall.isActive) return this.#heartbeat();
         this.acknowledge();
+        if (this.#heldChunks.length > 0) this.#recordContact();
         const isSilent = world.nowMs() - this.lastContactAtMs > config['repl-timeout'] * 1000;
         if (isSilent && this.state !== 'connecting') {
           log.write('warning', 'MASTER timeout: no data nor PING received...');

@@ -78,8 +78,9 @@ export class SocketInput {
     this.#onData = flow;
     const chunks = this.#chunks;
     this.#chunks = [];
-    for (const chunk of chunks) flow(chunk);
+    // This comes first, because `flow` may pause the socket again.
     this.#socket.resume();
+    for (const chunk of chunks) flow(chunk);
   }
 
   #closeWithError(error: Error): void {

@@ -25,6 +25,8 @@ export interface MasterLink {
   acknowledge(): void;
   /** Called after the replica has synced its AOF. */
   onAofSynced(): void;
+  /** Applies the writes that were held back while the replica's clients were paused. */
+  onPauseEnd(): void;
   /** Reconnects, because the replica's data no longer matches the master's. */
   reconnect(): void;
   /**
