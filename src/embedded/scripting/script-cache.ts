@@ -78,6 +78,10 @@ export class ScriptCache {
     return this.#evictedCount;
   }
 
+  resetStats(): void {
+    this.#evictedCount = 0;
+  }
+
   /** The cached scripts, in load order. */
   scripts(): Iterable<Script> {
     return this.#bySource.values();

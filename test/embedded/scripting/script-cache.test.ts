@@ -110,6 +110,8 @@ describe('with a limit on cached EVAL scripts', () => {
     const engine = limited(500);
     for (let i = 0; i < 10_000; i++) assert.equal(engine.eval(`return ${i}`), i);
     expect(cached(engine)).toMatchObject({ count: 500, evictedCount: 9500 });
+    engine.call('CONFIG', 'RESETSTAT');
+    expect(engine.call('INFO', 'stats')).toContain('evicted_scripts:0\r\n');
     engine.call('SCRIPT', 'FLUSH');
     expect(cached(engine)).toMatchObject({ count: 0, sourceBytes: 0 });
   });

@@ -210,6 +210,7 @@ const resetstat = command(
   ({ server }) => {
     server.stats.reset();
     server.fieldExpiry.resetStats();
+    server.scripts.ifCreated?.resetStats();
     server.observer.logs.slow.resetStats();
     return OK;
   },

@@ -34,6 +34,8 @@ export interface ScriptRunner {
   sources(): ReadonlyMap<ByteString, ByteString>;
   /** Returns the size of the script cache, for INFO. */
   usage(): ScriptUsage;
+  /** Implements CONFIG RESETSTAT. */
+  resetStats(): void;
 }
 
 /** The flags of a script or function that decide whether the server accepts a call. */

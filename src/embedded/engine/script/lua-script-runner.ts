@@ -115,6 +115,7 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
     flushKeepingCompiledCode: () => scripts.flushKeepingCompiledCode(),
     sources: () => scripts.sources(),
     usage: () => scripts.usage,
+    resetStats: () => scripts.resetStats(),
   };
 }
 

@@ -123,6 +123,10 @@ export class ScriptRegistry {
     return this.#cache;
   }
 
+  resetStats(): void {
+    this.#cache.resetStats();
+  }
+
   #parseShebang(source: ByteString): ParsedShebang {
     const { product, joinsQuotedWords } = this.#host.compat;
     const acceptsKeyLocking = this.#options.acceptsKeyLocking?.() === true;
