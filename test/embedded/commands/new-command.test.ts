@@ -1,4 +1,4 @@
-/** CONTRIBUTING.md says that a new command needs only its metadata and a handler. This test adds one that way. */
+/** src/embedded/README.md says that a new command needs only its metadata and a handler. This test adds one that way. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';

@@ -69,7 +69,7 @@ describe('StringBuffer', () => {
     );
   });
 
-  it('created with computed: true has the OBJECT ENCODING embstr, and raw after APPEND or SETRANGE', () => {
+  it('created with isFloatResult has the OBJECT ENCODING embstr, and raw after APPEND or SETRANGE', () => {
     expect(new StringBuffer(bytes('5')).encoding()).toBe('raw');
     const sum = () => new StringBuffer(bytes('5'), { isFloatResult: true });
     expect([sum().encoding(), sum().clone().encoding()]).toEqual(['embstr', 'embstr']);
