@@ -190,6 +190,10 @@ export const DIFFERENCES = {
   limitsDatabases: [NEVER_INTRODUCED, '9.0'],
   /** A line of the ACL file that starts with `#` is a comment. */
   allowsAclComments: ['8.8', NEVER_INTRODUCED],
+  /** ACL LOAD only disconnects clients whose user is gone, or may no longer use their channels. */
+  keepsClientsOnAclLoad: ['7.4', '8.0'],
+  /** HELLO checks the syntax of all options before the password, and only its last AUTH option counts. */
+  parsesHelloFirst: ['7.2', '7.2'],
   /** ACL LOG entries include an ID and the timestamps of the first and last denial. */
   numbersDenials: ['7.2', '7.2'],
 

@@ -3,7 +3,7 @@ import { ErrorReply, OK } from '../../../base/reply.ts';
 import { rewordForProduct } from '../../compat/valkey-messages.ts';
 import { command } from '../../core/run/handler.ts';
 import { adminSpec } from './base-spec.ts';
-import { disconnectDeletedUser } from './user.ts';
+import { applyUserToSession, disconnectDeletedUser } from './user.ts';
 
 const NO_FILE = new ErrorReply(
   'ERR This Redis instance is not configured to use an ACL file. You may want to specify users via the ACL SETUSER command and then issue a CONFIG REWRITE (assuming you have a Redis configuration file set) in order to store users in the Redis configuration.',
@@ -20,9 +20,13 @@ export const load = command(
     if (files?.loadUsers === undefined) throw rewordForProduct(ctx.compat, NO_FILE);
     const problem = files.loadUsers();
     if (problem !== undefined) throw new ErrorReply(`ERR ${problem}`);
-    // As in Redis, disconnect every client that isn't using the `default` user.
-    for (const session of [...sessions.values()])
-      if (session.user !== undefined && session.user !== users.default) disconnectDeletedUser(ctx, session);
+    for (const session of [...sessions.values()]) {
+      if (session.user === undefined) continue;
+      const user = users.find(session.user.name);
+      const isKept = user === users.default || ctx.compat.keepsClientsOnAclLoad;
+      if (user !== undefined && isKept) applyUserToSession(ctx, session, user);
+      else disconnectDeletedUser(ctx, session);
+    }
     return OK;
   },
 );

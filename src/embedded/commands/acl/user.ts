@@ -75,6 +75,13 @@ function applyRulesToConnections(ctx: Context, user: User, before: readonly Sele
   }
 }
 
+/** Applies a reloaded user to a connection, and closes it if it is subscribed to a channel that is no longer allowed. */
+export function applyUserToSession(ctx: Context, session: Session, user: User): void {
+  session.user = user;
+  session.refreshGuardFlags();
+  if (hasForbiddenSubscription(session, user)) closeSession(ctx, session);
+}
+
 function hasForbiddenSubscription(session: Session, user: User): boolean {
   const mayHear = (channel: ByteString, isPattern: boolean): boolean =>
     user.selectors.some((selector) => selector.mayUseChannel(channel, isPattern));

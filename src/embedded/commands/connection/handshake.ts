@@ -4,6 +4,7 @@ import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, MapReply, OK } from '../../../base/reply.ts';
 import { builtInModules } from '../../compat/built-in-module.ts';
+import type { User } from '../../core/acl/user.ts';
 import { recordDenial } from '../../core/client/acl-check.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
@@ -46,8 +47,8 @@ export const auth = command(
     if (argv.length > 3) throw SYNTAX_ERROR;
     if (argv.length === 2) {
       if (ctx.server.users.default.hasNoPassword) throw NO_PASSWORD;
-      authenticate(ctx, argv[0], [DEFAULT_USER, argv[1]]);
-    } else authenticate(ctx, argv[0], [argv[1], arg(argv, 2)]);
+      logIn(ctx, verifyCredentials(ctx, argv[0], [DEFAULT_USER, argv[1]]));
+    } else logIn(ctx, verifyCredentials(ctx, argv[0], [argv[1], arg(argv, 2)]));
     return OK;
   },
 );
@@ -67,7 +68,8 @@ export const hello = command(
   (ctx, argv) => {
     const { session } = ctx;
     const version = argv[1] === undefined ? undefined : parseProtocolVersion(argv[1]);
-    const name = applyHelloOptions(ctx, argv);
+    const { name, credentials } = parseHelloOptions(ctx, argv);
+    if (credentials !== undefined) logIn(ctx, verifyCredentials(ctx, argv[0], credentials));
     if (!session.authenticated) throw HELLO_NO_AUTH;
     if (name !== undefined) session.name = name;
     if (version !== undefined) session.resp = version;
@@ -83,24 +85,26 @@ function parseProtocolVersion(text: ByteString): 2 | 3 {
   return version;
 }
 
-/** Parses HELLO's options and returns the SETNAME value. As in Redis, AUTH takes effect immediately. */
-function applyHelloOptions(ctx: Context, argv: Argv): ByteString | undefined {
-  let name: ByteString | undefined;
+/** Parses HELLO's options without applying them, so that a HELLO that fails changes nothing, unlike in Redis 7.0. */
+function parseHelloOptions(ctx: Context, argv: Argv): { name?: ByteString; credentials?: Credentials } {
+  const options: ReturnType<typeof parseHelloOptions> = {};
   let i = 2;
   while (i < argv.length) {
     const argument = arg(argv, i);
     if (isKeyword(argument, 'AUTH') && i + 2 < argv.length) {
-      authenticate(ctx, argv[0], [arg(argv, i + 1), arg(argv, i + 2)]);
+      options.credentials = [arg(argv, i + 1), arg(argv, i + 2)];
+      if (!ctx.compat.parsesHelloFirst) verifyCredentials(ctx, argv[0], options.credentials);
       i += 3;
     } else if (isKeyword(argument, 'SETNAME') && i + 1 < argv.length) {
-      name = checkClientName(arg(argv, i + 1));
+      options.name = checkClientName(arg(argv, i + 1));
       i += 2;
     } else throw new ErrorReply(`ERR Syntax error in HELLO option '${argument}'`);
   }
-  return name;
+  return options;
 }
 
-function authenticate(ctx: Context, object: ByteString, [username, password]: Credentials): void {
+/** @throws ErrorReply WRONGPASS */
+function verifyCredentials(ctx: Context, object: ByteString, [username, password]: Credentials): User {
   const { server, session } = ctx;
   const user = server.users.find(username);
   if (user === undefined || !user.acceptsPassword(password)) {
@@ -108,9 +112,13 @@ function authenticate(ctx: Context, object: ByteString, [username, password]: Cr
     recordDenial(server, session, { reason: 'auth', context, object, username });
     throw WRONG_PASS;
   }
+  return user;
+}
+
+function logIn({ session }: Context, user: User): void {
   session.user = user;
   session.authenticated = true;
-  ctx.session.refreshGuardFlags();
+  session.refreshGuardFlags();
 }
 
 function serverModeOf({ isSentinel, cluster }: Context['server']): string {

@@ -6,7 +6,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { SYNTAX_ERROR, wrongArity } from '../../../base/error-reply.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply } from '../../../base/reply.ts';
-import { int64Arg } from '../../core/command/argument.ts';
+import { int64Arg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
 import { EX, EXAT, type ExpireTimeFormat, PX, PXAT } from '../../core/command/expire-time.ts';
 import type { Context } from '../../core/run/context.ts';
@@ -60,7 +60,9 @@ function readFixedPositions(ctx: Context, argv: Argv<-5>, { name, ttlFlag }: Gra
     return argument === ttlFlag
       ? { ttlFlag, fieldArgs: fieldsArg(ctx, argv, 3) }
       : { fieldArgs: fieldsArg(ctx, argv, 2) };
-  return { atMs: fieldExpireTimeArg(ctx, argv[3], form, name), fieldArgs: fieldsArg(ctx, argv, 4) };
+  const atMs = fieldExpireTimeArg(ctx, argv[3], form, name);
+  if (argv.length === 5 && isKeyword(argv[4], 'FIELDS')) throw wrongArity(name);
+  return { atMs, fieldArgs: fieldsArg(ctx, argv, 4) };
 }
 
 function readOptionsInAnyOrder(ctx: Context, argv: Argv<-5>, grammar: Grammar): Options {
@@ -102,7 +104,8 @@ function readFields(
   { name, argsPerField }: Grammar,
 ): number {
   if (options.fieldArgs.length > 0) throw new ErrorReply('ERR FIELDS keyword specified multiple times');
-  const count = parseInt64(argv[at + 1] ?? ('' as ByteString));
+  if (at + 1 === argv.length) throw wrongArity(name);
+  const count = parseInt64(arg(argv, at + 1));
   if (count === undefined || count < 1 || count >= 2 ** 31)
     throw new ErrorReply('ERR invalid number of fields');
   const length = Number(count) * argsPerField;

@@ -152,7 +152,7 @@ export class Selector {
 
   #addKeyPattern(rule: string): void {
     const [, sort, text] =
-      /^(~|%(?:rw?|wr?)~)(.*)$/is.exec(rule) ??
+      /^(~|%(?:rw?|wr?)(?:~|$))(.*)$/is.exec(rule) ??
       throwRuleError(this.#keyPatterns === undefined ? 'keysAfterAll' : 'syntax');
     if (this.#keyPatterns === undefined) throwRuleError('keysAfterAll');
     if (text === undefined || sort === undefined || WHITESPACE_OR_NUL_PATTERN.test(text))

@@ -13,14 +13,21 @@ export interface AclHost extends ClientLineContext {
   readonly config: { readonly 'acllog-max-len': number };
 }
 
+interface CheckedRequest {
+  readonly argv: readonly ByteString[];
+  readonly context: DeniedAttempt['context'];
+  /** The database that a script has selected. Default: the session's. */
+  readonly db?: Session['db'];
+}
+
 /** Returns why the session's user may not run a request, and logs the denial. Returns undefined if it is allowed. */
 export function checkAcl(
   host: AclHost,
   session: Session,
   command: Command,
-  { argv, context }: { readonly argv: readonly ByteString[]; readonly context: DeniedAttempt['context'] },
+  { argv, context, db = session.db }: CheckedRequest,
 ): DeniedAttempt['reason'] | undefined {
-  const { user, db } = session;
+  const { user } = session;
   if (user === undefined || user.isUnrestricted) return undefined;
   const denial = findDenial(user, command, { argv, db });
   if (denial === undefined) return undefined;

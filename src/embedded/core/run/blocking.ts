@@ -7,6 +7,7 @@ import type { Argv, Group } from '../command/command.ts';
 import { Block } from '../command/outcome.ts';
 import type { Context } from './context.ts';
 import type { Handler } from './handler.ts';
+import { checkPermissions } from './request-check.ts';
 import type { Server } from './server.ts';
 
 /** The value type that the blocking commands of each group wait for. */
@@ -18,17 +19,24 @@ const AWAITED_TYPE_BY_GROUP: Partial<Record<Group, TypeName>> = {
 
 /** Retries a blocked command whose key is ready. Returns its reply, or undefined to keep waiting. @throws ErrorReply */
 export function serveWaiter(ctx: Context, waiter: Waiter, key: ByteString): Reply | undefined {
-  return ctx.compat.reexecutesBlockedCommands ? reexecute(ctx, waiter, key) : waiter.block.tryServe(key);
+  const { session, command, argv, block } = waiter;
+  const value = ctx.db.peekWithoutDeleting(key);
+  // Only XREADGROUP is woken when a key is deleted.
+  const isWoken =
+    command.name === 'xreadgroup' ||
+    (value !== undefined && typeOf(value) === AWAITED_TYPE_BY_GROUP[command.group]);
+  // The user may have lost the permission while it was blocked. Redis only checks that since 7.2.
+  const refusal = isWoken ? checkPermissions(ctx.server, session, { command, argv }) : undefined;
+  if (refusal !== undefined) throw refusal;
+  if (!ctx.compat.reexecutesBlockedCommands) return block.tryServe(key);
+  return isWoken ? reexecute(ctx, waiter) : undefined;
 }
 
 /**
  * Re-executes the request, like Redis 7.2 and later. It therefore uses the first of its keys that has data, which may
- * not be the key that became ready. Only XREADGROUP is woken when a key is deleted.
+ * not be the key that became ready.
  */
-function reexecute(ctx: Context, { command, argv, block }: Waiter, key: ByteString): Reply | undefined {
-  const value = ctx.db.peekWithoutDeleting(key);
-  const isAwaited = value !== undefined && typeOf(value) === AWAITED_TYPE_BY_GROUP[command.group];
-  if (!isAwaited && command.name !== 'xreadgroup') return undefined;
+function reexecute(ctx: Context, { command, argv, block }: Waiter): Reply | undefined {
   const before = ctx.dirty;
   const request = block.reexecutionArgv ?? argv;
   ctx.isPropagationReplaced = false;

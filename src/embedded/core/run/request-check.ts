@@ -65,11 +65,10 @@ export function checkRequest(
   const inTransaction = (session.guardFlags & GUARD_FLAGS.multi) !== 0;
   if (inTransaction && (command.mask & FLAGS.no_multi) !== 0) return notInTransactionError(server, command);
   if ((session.guardFlags & GUARD_FLAGS.acl) !== 0) {
-    const reason = checkAcl(server, session, command, {
-      argv,
-      context: inTransaction ? 'multi' : 'toplevel',
-    });
-    if (reason !== undefined) return noPermissionError(server, session, { reason, command });
+    // ACL LOG shows the denied command as the client's last one.
+    session.lastCommand = command.fullName;
+    const refusal = checkPermissions(server, session, { command, argv });
+    if (refusal !== undefined) return refusal;
   }
   // EXEC's handler does its own cluster check (see embedded/commands/transaction.ts), because it must fail with a cluster error
   // instead of EXECABORT.
@@ -95,6 +94,17 @@ export function checkRequest(
     return 'postpone';
   if (!inTransaction || COMMANDS_NOT_QUEUED_IN_MULTI.has(command.name)) return undefined;
   return session.transaction?.checkBeforeQueueing?.(command, argv) ?? 'queue';
+}
+
+/** Returns NOPERM, and logs the denial, if the session's user may not run a request. */
+export function checkPermissions(
+  server: Server,
+  session: Session,
+  { command, argv }: { readonly command: Command; readonly argv: readonly ByteString[] },
+): ErrorReply | undefined {
+  const context = session.transaction === undefined ? 'toplevel' : 'multi';
+  const reason = checkAcl(server, session, command, { argv, context });
+  return reason === undefined ? undefined : noPermissionError(server, session, { reason, command });
 }
 
 /**

@@ -197,7 +197,8 @@ export class ScriptCommandRunner {
     const unlocked = lockedKeys && checkKeyLocking(lockedKeys, command, argv);
     if (unlocked !== undefined) return unlocked;
     if (this.#hasAclRestrictions) {
-      const reason = checkAcl(server, this.#scriptSession, command, { argv, context: 'lua' });
+      const { db } = this.#scriptSession;
+      const reason = checkAcl(server, this.#callerSession as Session, command, { argv, context: 'lua', db });
       if (reason !== undefined)
         return aclErrorInScript(this.compat, this.#scriptSession.userName, {
           reason,
