@@ -59,6 +59,8 @@ export class LocalNode implements ClusterMembership, BusNode {
   afterSubcommand = (): void => {};
   #handledStateVersion = 0;
   #isPausingWrites = false;
+  /** The port that CONFIG SET has moved the node to, or 0. */
+  #changedPort = 0;
 
   constructor(core: Core, state: ClusterState, bus: Bus) {
     this.core = core;
@@ -88,7 +90,8 @@ export class LocalNode implements ClusterMembership, BusNode {
     this.#updateAnnouncedAddress();
   }
 
-  onConfigured(): void {
+  onConfigured(name: string): void {
+    if (name === 'port') this.#changedPort = this.core.config.port;
     this.runStep((step) => {
       this.#updateAnnouncedAddress();
       step.needsBroadcast = true;
@@ -97,7 +100,8 @@ export class LocalNode implements ClusterMembership, BusNode {
 
   #updateAnnouncedAddress(): void {
     const { myself, listeningAddress } = this.state;
-    myself.address = announcedAddress(this.core.config, listeningAddress);
+    const port = this.#changedPort || listeningAddress.port;
+    myself.address = announcedAddress(this.core.config, { ...listeningAddress, port });
     this.#links.announceAddress(myself.address);
   }
 

@@ -4,6 +4,7 @@ import {
   isSingleNodeConfig,
   startSingleNodeCluster,
 } from '../../../src/embedded/topology/single-node-cluster.ts';
+import { freePort } from '../../support/redis/guarded-server.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 
 const closing: { close(): unknown }[] = [];
@@ -26,6 +27,14 @@ async function start(
 }
 
 describe('a single-node cluster', () => {
+  it('announces its new port after CONFIG SET port', async () => {
+    const { client } = await start();
+    const port = await freePort();
+    await client.call('CLUSTER', 'ADDSLOTS', '0');
+    expect(await client.call('CONFIG', 'SET', 'port', `${port}`)).toBe('+OK\r\n');
+    expect(await client.call('CLUSTER', 'SLOTS')).toContain(`:${port}\r\n`);
+  });
+
   it('accepts cross-slot commands until slots are assigned, and then replies CROSSSLOT', async () => {
     const { engine, client } = await start();
     expect(await client.call('MSET', 'a', '1', 'b', '2')).toBe('+OK\r\n');

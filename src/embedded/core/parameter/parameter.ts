@@ -165,7 +165,7 @@ export interface ConfiguredEngine {
   readonly observer: { refreshTimingSettings(): void };
   readonly tracking: { enforceMaxKeys(): void };
   readonly limits: { applyConfig(): void };
-  readonly cluster: { onConfigured(): void } | undefined;
+  readonly cluster: { onConfigured(name: string): void } | undefined;
   readonly replication: {
     get(): { onConfigured(): void } | undefined;
     readonly ifCreated: { onConfigured(): void } | undefined;
@@ -185,7 +185,7 @@ export function applyParameter(
   if (/^(slowlog|commandlog|latency)-/.test(name)) engine.observer.refreshTimingSettings();
   if (name === 'tracking-table-max-keys') engine.tracking.enforceMaxKeys();
   if (MEMORY_LIMIT_PARAMETER_PATTERN.test(name)) engine.limits.applyConfig();
-  if (name.startsWith('cluster-announce-')) engine.cluster?.onConfigured();
+  if (name === 'port' || name.startsWith('cluster-announce-')) engine.cluster?.onConfigured(name);
   if (name === 'requirepass') engine.users.setDefaultPassword(config.requirepass);
   if (name !== 'notify-keyspace-events') return;
   const mask = parseEventClasses(config['notify-keyspace-events']) ?? 0;

@@ -52,8 +52,8 @@ export interface ClusterMembership {
   readonly isMasterWithSlots: boolean;
   /** Fails over to this node's most up-to-date replica, if it has any. */
   failOverToReplica(): void;
-  /** Called when CONFIG SET changes one of the `cluster-announce-*` settings. */
-  onConfigured(): void;
+  /** Called when CONFIG SET changes `port`, or one of the `cluster-announce-*` settings. */
+  onConfigured(name: string): void;
   /** Called when a key is created. */
   keyAdded(key: ByteString): void;
   /** Called when the whole dataset is replaced with another engine's. */
