@@ -20,6 +20,9 @@ import { type EventSink, failureResponse, openEventStream, RestSession } from '.
  */
 const KEEP_ALIVE_MS = 65_000;
 
+/** A client that pipelines more refused requests than this is disconnected, because each holds kilobytes until it is answered. */
+const MAX_PENDING_REFUSALS = 16;
+
 /** Resolves when the server accepts requests. @throws TypeError for unsafe options, or an Error of node:net */
 export async function listenHttp(core: Core, options: ListenOptions): Promise<Server & MovableListener> {
   const { port = 0, host = DEFAULT_HOST, http } = options;
@@ -92,7 +95,12 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
 }
 
 function createContext(core: Core, token: string | undefined): ServerContext {
-  return { core, checkAccess: createAccessCheck(core, token), idleSessions: [] };
+  return {
+    core,
+    checkAccess: createAccessCheck(core, token),
+    idleSessions: [],
+    pendingRefusals: new WeakMap(),
+  };
 }
 
 interface ServerContext {
@@ -102,6 +110,8 @@ interface ServerContext {
    * Sessions kept for reuse. A request leaves no state in its session, and creating one costs more than most commands.
    */
   readonly idleSessions: RestSession[];
+  /** The number of unsent responses to requests that weren't authenticated, by connection. */
+  readonly pendingRefusals: WeakMap<Socket, number>;
 }
 
 /**
@@ -109,7 +119,7 @@ interface ServerContext {
  * rest of the body, so the client can still read the response.
  */
 async function serve(
-  { core, checkAccess, idleSessions }: ServerContext,
+  { core, checkAccess, idleSessions, pendingRefusals }: ServerContext,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
@@ -118,10 +128,12 @@ async function serve(
     for (const fragment of answer.body.slice(0, -1)) response.write(fragment);
     response.end(answer.body.at(-1));
   };
+  let isAuthenticated = false;
   try {
     const { method = '', url: target = '', headers } = request;
     checkMethod(method);
     checkAccess(request);
+    isAuthenticated = true;
     const call = parseRequest({ target, headers, body: await readBody(request) });
     if (call.kind === 'stream')
       response.on('close', openEventStream(core, call.argv, createEventSink(response)));
@@ -133,8 +145,17 @@ async function serve(
       idleSessions.push(session);
     }
   } catch (error) {
+    if (!isAuthenticated) countRefusal(pendingRefusals, response);
     send(failureResponse(core, error));
   }
+}
+
+function countRefusal(counts: ServerContext['pendingRefusals'], response: ServerResponse): void {
+  const { socket } = response.req;
+  const count = (counts.get(socket) ?? 0) + 1;
+  counts.set(socket, count);
+  response.once('finish', () => counts.set(socket, (counts.get(socket) ?? 1) - 1));
+  if (count > MAX_PENDING_REFUSALS) socket.destroy();
 }
 
 /** Reads the request body. The promise never settles if the client disconnects before sending all of it. */

@@ -245,6 +245,23 @@ describe('a client without the password', () => {
     expect(await client('AUTH secret')).toBe('+OK\r\n');
   });
 
+  it('is disconnected if it pipelines many REST requests, but not if it waits for each response', async () => {
+    await using engine = new Engine({ password: 'secret' });
+    const { port } = await engine.listen({ http: { token: 'secret' } });
+    const socket = connect(port, '127.0.0.1').on('error', () => {});
+    let received = '';
+    socket.on('data', (chunk: Buffer) => (received += chunk));
+    const countRefusals = () => received.split('HTTP/1.1 401').length - 1;
+    const request = 'GET /get/k HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n';
+    for (let sent = 1; sent <= 20; sent++) {
+      socket.write(request);
+      await until('the response', () => countRefusals() === sent);
+    }
+    socket.write(request.repeat(1000));
+    await until('the connection to close', () => socket.destroyed);
+    expect(countRefusals()).toBeLessThan(1000);
+  });
+
   it('may pipeline large reads between AUTH and RESET', async () => {
     const { open, admin } = await startOurs(undefined);
     await admin('CONFIG SET requirepass secret');
