@@ -42,6 +42,8 @@ const UNAUTHENTICATED_OUTPUT_LIMIT: OutputLimit = { hardBytes: 64 * 1024, softBy
  * stays in the socket.
  */
 const MAX_WAITING_INPUT_BYTES = 1024 * 1024;
+/** The same for a client whose AUTH is postponed, as during CLIENT PAUSE. */
+const MAX_UNAUTHENTICATED_WAITING_INPUT_BYTES = 64 * 1024;
 /** The turns of the event loop between a call on a client in this process and the arrival of its request. */
 const MAX_REQUEST_TRAVEL_TURNS = 3;
 
@@ -153,6 +155,8 @@ export class Connection implements Peer {
     this.#decoder.feed(chunk, start, end);
     this.#runRequestsIfIdle();
     this.#decoder.copyUnreadInput();
+    // Node reads megabytes from one socket before the turn ends.
+    if (!this.session.hasEverAuthenticated) this.#applyBackpressure();
     if (this.#isTurnEndFlushPending) return;
     this.#isTurnEndFlushPending = true;
     this.#transport.flushAtTurnEnd(this);
@@ -546,6 +550,7 @@ function hasTooMuchUnreadOutput({ pendingBytes }: Transport): boolean {
 }
 
 /** Whether a blocked client has sent so much further input that reading should pause. */
-function hasTooMuchPendingInput({ isWaiting }: Session, inputBytes: number): boolean {
-  return isWaiting && inputBytes > MAX_WAITING_INPUT_BYTES;
+function hasTooMuchPendingInput({ isWaiting, hasEverAuthenticated }: Session, inputBytes: number): boolean {
+  const maxBytes = hasEverAuthenticated ? MAX_WAITING_INPUT_BYTES : MAX_UNAUTHENTICATED_WAITING_INPUT_BYTES;
+  return isWaiting && inputBytes > maxBytes;
 }

@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createServerFiles } from '../../../../src/cli/serve/server-files.ts';
@@ -260,6 +261,23 @@ describe('a client without the password', () => {
     socket.write(request.repeat(1000));
     await until('the connection to close', () => socket.destroyed);
     expect(countRefusals()).toBeLessThan(1000);
+  });
+
+  it('has little of its pipeline read while AUTH is postponed, and all of it run afterwards', async () => {
+    await using engine = new Engine({ password: 'secret' });
+    const connection = await RawConnection.connect((await engine.listen()).port);
+    engine.call('CLIENT', 'PAUSE', 600_000);
+    const replies = connection.pipeline([
+      ['AUTH', 'secret'],
+      ...Array(300).fill(['APPEND', 'k', 'v'.repeat(10_000)]),
+    ]);
+    const heldBytes = () =>
+      Math.max(...[...engine.core.clients.sessions.values()].map(({ peer }) => peer.describe().inputBytes));
+    await until('the input', () => heldBytes() > 64 * 1024);
+    for (let turn = 0; turn < 20; turn++) await setImmediate();
+    expect(heldBytes()).toBeLessThanOrEqual(256 * 1024);
+    engine.call('CLIENT', 'UNPAUSE');
+    expect((await replies).at(-1)).toBe(':3000000\r\n');
   });
 
   it('may pipeline large reads between AUTH and RESET', async () => {
