@@ -94,6 +94,8 @@ export class Connection implements Peer {
   readonly #decoder: RequestDecoder<Command>;
   readonly #writer: ReplyWriter;
   readonly #trafficStats = { received: 0, sent: 0, reads: 0 };
+  /** The position in the output just after the last message for a subscriber or monitor. */
+  #messagesEndOffset = 0;
   #running = false;
   #flushScheduled = false;
   #isTurnEndFlushPending = false;
@@ -251,6 +253,8 @@ export class Connection implements Peer {
   push(reply: Reply): void {
     if (this.#closed) return;
     this.#encodeReply(reply);
+    if (this.session.isSubscribed || this.session.isMonitor)
+      this.#messagesEndOffset = this.#trafficStats.sent + this.#writer.length;
     if (!this.#enforceOutputLimit() && !this.#running) this.#flushAfterPublisherReply();
   }
 
@@ -328,6 +332,7 @@ export class Connection implements Peer {
     const requestBytes = args.reduce((sum, arg) => sum + arg.length, partialRequest.bytes);
     const inputBytes = unreadBytes + (isRunning ? requestSizeBytes(args) : 0);
     const hasUnsentReplies = this.#writer.length > 0;
+    const bytesAfterMessages = Math.max(0, this.#trafficStats.sent - this.#messagesEndOffset);
     return {
       addr,
       laddr,
@@ -337,6 +342,7 @@ export class Connection implements Peer {
       argumentCount: args.length + partialRequest.count,
       requestBytes,
       outputBytes: pendingBytes,
+      unreadMessageBytes: Math.max(0, pendingBytes - bytesAfterMessages),
       hasUnsentReplies,
       traffic: this.#trafficStats,
     };

@@ -56,6 +56,8 @@ export interface PeerInfo {
   readonly argumentCount?: number;
   readonly requestBytes?: number;
   readonly outputBytes: number;
+  /** The part of `outputBytes` up to the last message that the client was sent as a subscriber or monitor. */
+  readonly unreadMessageBytes?: number;
   /** Whether replies to earlier requests are still waiting to be sent. */
   readonly hasUnsentReplies?: boolean;
   /** The bytes received and sent, and the number of reads, since the client connected. */

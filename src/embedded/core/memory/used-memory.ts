@@ -145,10 +145,10 @@ function estimateOwnBytes(consumers: MemoryConsumers, session: Session, peerInfo
 /**
  * The output of replicas, subscribers and monitors grows with other clients' commands, and even with evictions. If it
  * counted towards `maxmemory`, one stalled peer could evict every key, so only the output limits apply to it.
- * redis-server exempts only replicas.
+ * Unread messages stay exempt after UNSUBSCRIBE or RESET. redis-server exempts only replicas.
  */
-function exemptOutputBytes(session: Session, { outputBytes }: PeerInfo): number {
-  return session.isReplica || session.isSubscribed || session.isMonitor ? outputBytes : 0;
+function exemptOutputBytes(session: Session, { outputBytes, unreadMessageBytes = 0 }: PeerInfo): number {
+  return session.isReplica || session.isSubscribed || session.isMonitor ? outputBytes : unreadMessageBytes;
 }
 
 /** Estimates the data size from a sample of keys, since sizes are only tracked when `maxmemory` is set. */

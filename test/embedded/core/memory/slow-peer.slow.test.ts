@@ -112,6 +112,30 @@ describe('a peer that stops reading', () => {
     },
   );
 
+  it.each([
+    ['subscriber', 'UNSUBSCRIBE'],
+    ['monitor', 'RESET'],
+  ] as const)('costs no key if it is a %s that then sends %s', async (kind, request) => {
+    const world = new ManualWorld();
+    const { engine, port } = await startEngine({ world });
+    const client = await openClient(port);
+    engine.call('CONFIG', 'SET', 'maxmemory', '2mb', 'maxmemory-policy', 'allkeys-lru');
+    engine.call('SET', 'page', VALUE);
+    const socket = await attachStalledPeer(client, port, kind);
+    while (((await listOutputBytes(client))[0] ?? 0) < 4 * MIB) engine.call('PUBLISH', 'news', VALUE);
+    socket.write(`${request}\r\n`);
+    await until(request, async () => (await listOutputBytes(client)).length === 0);
+    world.advance(1000);
+    expect(engine.call('DBSIZE')).toBe(1);
+
+    // Replies to its own requests count, as they do for other clients.
+    socket.write('GET page\r\n'.repeat(40));
+    await until('an eviction', () => {
+      world.advance(100);
+      return engine.call('DBSIZE') === 0;
+    });
+  });
+
   it('is disconnected if it is a monitor, although normal clients have no output limit', async () => {
     const { engine, port } = await startEngine();
     const client = await openClient(port);
