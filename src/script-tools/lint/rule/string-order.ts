@@ -61,7 +61,8 @@ function isNonNumericString({ constant }: Value): boolean {
 function isMeantAsText(e: Expression): boolean {
   const source = constantInitializer(e) ?? e;
   if (source.kind === 'group') return isMeantAsText(source.inner);
-  if (source.kind === 'binary') return source.operator === '..';
+  // Appending digits, as in `seconds .. '000'`, gives another number.
+  if (source.kind === 'binary') return source.operator === '..' && !/^\d+$/.test(textOf(source.right) ?? '');
   if (source.kind === 'index') return isListOfKeyNames(source.object);
   if (source.kind !== 'call' && source.kind !== 'method') return false;
   const name = source.kind === 'method' ? `string.${source.name}` : calledName(source);

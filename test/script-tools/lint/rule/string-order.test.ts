@@ -16,6 +16,7 @@ it.each([
 
 it.each([
   "return (redis.call('GET', KEYS[1]) or '0') < KEYS[2]",
+  "return (redis.call('GET', KEYS[1]) or '0') < ARGV[1] .. '000'",
   "local page = redis.call('SCAN', 0) return page[1] < ARGV[1]",
   "local page = redis.call('ZSCAN', KEYS[1], 0) return page[2][2] < ARGV[1]",
 ])('reports strings that may be numbers: %s', (source) => {
