@@ -24,6 +24,7 @@ export function checkTimestampMember(
 ): void {
   if (!requests.some(({ name }) => name === 'zadd')) return;
   const hasFineClock = texts.some((text) => FINE_CLOCK_PATTERN.test(text));
+  const windowRequests = requests.filter((each) => usesWindow(each) || countsMembers(each, tree));
   for (const { name, args, call } of requests) {
     if (name !== 'zadd') continue;
     const [score, member] = args.slice(1).filter((arg) => !ZADD_OPTION_PATTERN.test(textOf(arg) ?? ''));
@@ -31,8 +32,8 @@ export function checkTimestampMember(
     // A script that reads ZADD's reply can tell that the member existed.
     const statement = tree.parentOf(call);
     if (statement?.kind !== 'call' || !('call' in statement)) continue;
-    tree.budget.spend(requests.length);
-    const onKey = requests.filter((other) => isSameExpression(other.args[0], args[0]));
+    tree.budget.spend(windowRequests.length);
+    const onKey = windowRequests.filter((other) => isSameExpression(other.args[0], args[0]));
     const parts = listOperands(score);
     const isTime = parts.some(timePartOf) || (onKey.some(usesWindow) && !hasFineClock);
     if (isTime && !isUnique(parts) && onKey.some((other) => countsMembers(other, tree)))

@@ -53,3 +53,8 @@ it.each([
   });
   expect(diagnostics.filter(({ rule }) => rule === 'timestamp-member')).toHaveLength(count);
 });
+
+it('finishes checking a generated script with thousands of ZADD calls', () => {
+  const source = "redis.call('ZADD', KEYS[1], ARGV[1], ARGV[1])\n".repeat(1500);
+  expect(lintScript(source, { rules: { 'timestamp-member': 'warning' } })).toEqual([]);
+});
