@@ -50,15 +50,20 @@ export function checkUnknownEscapes(
     if (at === undefined) continue;
     const language = inLua.includes(at) ? 'Lua 5.1' : 'JavaScript';
     const problem = `${language} drops the backslash from \\${written[at]}, which leaves '${written[at]}'`;
-    report('unknown-escape', node.at, `${problem}; ${suggestReplacement(written.slice(at))}`);
+    report('unknown-escape', node.at, `${problem}; ${suggestReplacement(written, at)}`);
   }
 }
 
-/** Whether a character of a string literal has a special meaning in a pattern. In a set such as `[^.]`, it has none. */
+/** Whether a character of a string literal has a special meaning in a pattern. After `%` or in a set, it has none. */
 function isMagicAt(written: string, at: number): boolean {
-  if (!MAGIC_CHARACTERS.includes(written[at]!)) return false;
+  if (!MAGIC_CHARACTERS.includes(written[at]!) || isInSet(written, at)) return false;
+  return !/%\\?$/.test(written.slice(0, at).replaceAll('%%', ''));
+}
+
+/** Whether a character of a string literal is in a set such as `[^.]`. */
+function isInSet(written: string, at: number): boolean {
   const before = written.slice(0, at).replace(/^\[=*\[|%./gs, '');
-  return before.lastIndexOf('[') <= before.lastIndexOf(']');
+  return before.lastIndexOf('[') > before.lastIndexOf(']');
 }
 
 function isUsedAsPattern(e: Expression, tree: TreeIndex): boolean {
@@ -69,15 +74,31 @@ function isUsedAsPattern(e: Expression, tree: TreeIndex): boolean {
   return uses.some((use) => patternOf(tree.parentOf(use)) === use);
 }
 
-/** @param rest the text that follows the backslash */
-function suggestReplacement(rest: string): string {
-  const character = rest[0]!;
+function suggestReplacement(written: string, at: number): string {
+  const character = written[at]!;
   if (MAGIC_CHARACTERS.includes(character)) return `in a Lua pattern, write %${character}`;
-  if (character in CLASS_BY_LETTER) return `in a Lua pattern, write ${CLASS_BY_LETTER[character]}`;
-  const [, byte, point, unit] = /^(?:x([\da-f]{2})|u\{([\da-f]{1,5})\}|u([\da-f]{4}))/i.exec(rest) ?? [];
-  const code = Number.parseInt(byte ?? point ?? unit ?? '', 16);
-  if (Number.isNaN(code)) return 'remove it, or escape it if you need a backslash';
-  const encoded = byte === undefined ? fromText(String.fromCodePoint(code)) : String.fromCharCode(code);
+  // Sets can't be nested.
+  const classes: typeof CLASS_BY_LETTER = isInSet(written, at)
+    ? { ...CLASS_BY_LETTER, w: '%w_', W: '%W' }
+    : CLASS_BY_LETTER;
+  const replacement = classes[character];
+  if (replacement !== undefined) return `in a Lua pattern, write ${replacement}`;
+  const encoded = decodeHexEscape(written.slice(at));
+  if (encoded === undefined) return 'remove it, or escape it if you need a backslash';
   const escapes = Array.from(encoded, (each) => `\\${String(each.charCodeAt(0)).padStart(3, '0')}`);
   return `write it in decimal, as ${escapes.join('')}`;
+}
+
+/**
+ * Returns the bytes that `\x1e`, `\u{e9}` or a run of `\u00e9` stands for. An emoji takes two of the latter.
+ *
+ * @param rest the text that follows the backslash
+ */
+function decodeHexEscape(rest: string): string | undefined {
+  const [, byte, point, units] =
+    /^(?:x([\da-f]{2})|u\{((?:10|[\da-f])?[\da-f]{1,4})\}|u([\da-f]{4}(?:\\u[\da-f]{4})*))/i.exec(rest) ?? [];
+  const parse = (hex: string): number => Number.parseInt(hex, 16);
+  if (byte !== undefined) return String.fromCharCode(parse(byte));
+  const codes = (point ?? units)?.split(/\\u/i).map(parse);
+  return codes && fromText(codes.map((code) => String.fromCodePoint(code)).join(''));
 }

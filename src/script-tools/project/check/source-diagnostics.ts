@@ -149,8 +149,8 @@ function findDroppedEscapes(
     if (fragment.kind !== 'known' || !isJavaScriptFile(fragment.file.path)) return [];
     const { file, value, characterOffsets = [] } = fragment;
     return characterOffsets.flatMap((offset, i) => {
-      // Quotes, backslashes and the `$` of `${` can't be written without a backslash.
-      const isDropped = file.source.startsWith(`\\${value[i]}`, offset) && !'\'"`\\$'.includes(value[i]!);
+      // Quotes, backslashes and the `$` of `${` can't be written without a backslash, and `\x78` really is an x.
+      const isDropped = file.source.startsWith(`\\${value[i]}`, offset) && !'\'"`\\$xu'.includes(value[i]!);
       const at = isDropped ? offsetAt(file.positionOf(offset)) : undefined;
       return at === undefined ? [] : fromText(text.slice(0, at)).length;
     });

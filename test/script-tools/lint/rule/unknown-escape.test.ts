@@ -12,6 +12,9 @@ it.each([
   [String.raw`return '\xff1'`, String.raw`as \255`],
   [String.raw`return 'caf\u{e9}'`, String.raw`as \195\169`],
   [String.raw`return 'caf\u00e9'`, String.raw`as \195\169`],
+  [String.raw`return '\ud83d\ude00'`, String.raw`as \240\159\152\128`],
+  [String.raw`return '\u{10FFFD}'`, String.raw`as \244\143\191\189`],
+  [String.raw`return ARGV[1]:match('[\w.]+')`, 'write %w_'],
   [String.raw`return 'C:\logs'`, 'escape it'],
   [String.raw`return ARGV[1]:gsub('^[ab]' .. '\.', '')`, 'write %.'],
   [String.raw`local dot = '\.' return string.find(ARGV[1], dot)`, 'write %.'],
@@ -25,6 +28,7 @@ it.each([
   String.raw`return [[\d]] -- '\d'`,
   String.raw`return 'a\/b\.'`,
   String.raw`return string.match(ARGV[1], '[^\.]+')`,
+  String.raw`return string.match(ARGV[1], '%\.')`,
   String.raw`return string.find(ARGV[1], '\.', 1, true)`,
 ])('accepts %s', (source) => {
   expect(messagesFor(source)).toEqual([]);
@@ -37,6 +41,7 @@ it.each([
   [String.raw`[[é\w+]]`, ['JavaScript']],
   [String.raw`'\.'`, ['JavaScript']],
   [String.raw`'\x1e\u{e9}\t'`, []],
+  [String.raw`'\x78${'\\'}u0075'`, []],
   [String.raw`'a\$' --[[ \d ]]`, []],
   [String.raw`'\\\\d'`, []],
 ])('in a template literal, says who drops the backslash of %s', async (pattern, languages) => {
