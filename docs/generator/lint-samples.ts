@@ -183,7 +183,7 @@ await redis.eval(script, 1, key, value, 60);`,
     good: "redis.call('EXPIRE', KEYS[1], math.ceil(ARGV[1] / 1000))",
   },
   'lost-digits': {
-    why: 'A timestamp in microseconds has 16 digits, so it turns into a string such as `1.7983099736115e+15`, and nearby values become equal. `TIME` also returns its microseconds without leading zeros, so `t[1] .. "." .. t[2]` turns 5 µs into half a second: write `string.format("%d.%06d", t[1], t[2])`.',
+    why: 'A timestamp in microseconds has 16 digits, so it turns into a string such as `1.7983099736115e+15`, and nearby values become equal.',
     bad: "local t = redis.call('TIME')\nreturn 'at:' .. (t[1] * 1000000 + t[2])",
     good: "local t = redis.call('TIME')\nreturn 'at:' .. string.format('%.0f', t[1] * 1000000 + t[2])",
   },
@@ -285,6 +285,11 @@ It doesn't check that the \`EXPIRE\` is reached, can't see one outside the scrip
     why: "A sorted set stores each member once. A sliding window whose members are timestamps counts all requests of one millisecond as one, so a burst exceeds the limit. Pass a unique ID with each request. Microseconds and nanoseconds rarely collide, so a time from your client isn't reported if the script or its source file mentions such a clock.",
     bad: slidingWindow('now'),
     good: slidingWindow("now .. ':' .. ARGV[2]"),
+  },
+  'unpadded-time': {
+    why: 'Without the zeros, 5 µs reads as half a second, so times sort wrongly. If the text is only an ID or a token, silence the warning.',
+    bad: "local time = redis.call('TIME')\nreturn time[1] .. '.' .. time[2]",
+    good: "local time = redis.call('TIME')\nreturn string.format('%d.%06d', time[1], time[2])",
   },
   'unknown-escape': {
     why: 'Lua 5.1 has no `\\d`, `\\x` or `\\u`, and drops the backslash without an error. Patterns use `%` instead, as in `%d` and `%.`, and a byte is written in decimal, as in `\\030`. In a JavaScript string, `\\d` is reported too, because JavaScript drops that backslash itself.',

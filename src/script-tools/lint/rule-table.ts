@@ -45,6 +45,7 @@ import { UNKNOWN_ESCAPE } from './rule/unknown-escape.ts';
 import { UNKNOWN_FUNCTION } from './rule/unknown-function.ts';
 import { UNKNOWN_GLOBAL } from './rule/unknown-global.ts';
 import { UNPACK_LIMIT } from './rule/unpack-limit.ts';
+import { UNPADDED_TIME } from './rule/unpadded-time.ts';
 import { UNREACHABLE } from './rule/unreachable.ts';
 import { UNUSED_LOCAL } from './rule/unused-local.ts';
 import { UNUSED_POSITION } from './rule/unused-position.ts';
@@ -108,6 +109,7 @@ export const RULES: Readonly<Record<RuleName, Rule>> = {
   'no-expiry': NO_EXPIRY,
   'persistent-key': PERSISTENT_KEY,
   'timestamp-member': TIMESTAMP_MEMBER,
+  'unpadded-time': UNPADDED_TIME,
   'unknown-escape': UNKNOWN_ESCAPE,
   'unescaped-pattern': UNESCAPED_PATTERN,
   'slow-command': SLOW_COMMAND,

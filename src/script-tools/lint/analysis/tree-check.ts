@@ -7,7 +7,6 @@ import { checkEmptyObject } from '../rule/empty-object.ts';
 import { checkEmptyRange } from '../rule/empty-range.ts';
 import { checkIdAsNumber } from '../rule/id-as-number.ts';
 import { checkJsonNull } from '../rule/json-null.ts';
-import { checkUnpaddedTime } from '../rule/lost-digits.ts';
 import { checkLostError } from '../rule/lost-error.ts';
 import { checkLostExpiry } from '../rule/lost-expiry.ts';
 import { type CallSite, checkMissingArguments } from '../rule/missing-argument.ts';
@@ -18,6 +17,7 @@ import { checkSlowCommand } from '../rule/slow-command.ts';
 import { checkTimestampMember } from '../rule/timestamp-member.ts';
 import { reportRedisCallArgumentType } from '../rule/type-error.ts';
 import { checkUnknownEscapes, type ScriptText } from '../rule/unknown-escape.ts';
+import { checkUnpaddedTime } from '../rule/unpadded-time.ts';
 import { checkUnusedResult } from '../rule/unused-result.ts';
 import { checkValueInKeys } from '../rule/value-in-keys.ts';
 import { FIRST_ARGUMENT_TYPES } from '../sandbox/argument-type.ts';
@@ -65,7 +65,7 @@ export function checkTree(tree: TreeIndex, report: Report, options: TreeOptions)
   });
   run(['id-as-number'], () => checkIdAsNumber(calls, tree, report));
   run(['lost-error'], () => checkLostError(calls, tree, report));
-  run(['lost-digits'], () => {
+  run(['unpadded-time'], () => {
     if (constant.some(({ name }) => name === 'time')) checkUnpaddedTime(tree, report);
   });
   run(['timestamp-member'], () => checkTimestampMember(constant, { tree, texts: [text, hostText] }, report));

@@ -82,6 +82,7 @@ export type RuleName =
   | 'no-expiry'
   | 'persistent-key'
   | 'timestamp-member'
+  | 'unpadded-time'
   | 'unknown-escape'
   | 'unescaped-pattern'
   | 'slow-command'

@@ -4,8 +4,8 @@ import { Engine } from '../../../../src/index.ts';
 import { lintScript } from '../../../../src/lint.ts';
 
 const messagesFor = (code: string): readonly string[] =>
-  lintScript(`local time = redis.call('TIME') ${code}`)
-    .filter(({ rule }) => rule === 'lost-digits')
+  lintScript(`local time = redis.call('TIME') ${code}`, { rules: { 'unpadded-time': 'warning' } })
+    .filter(({ rule }) => rule === 'unpadded-time')
     .map(({ message }) => message);
 
 it.each([
@@ -14,6 +14,8 @@ it.each([
   "local s, us = time[1], tostring(time[2]) local now = s .. '.' .. us return tonumber(now)",
   'return (time[1] .. time[2]) - ARGV[1]',
   'return time[1] .. time[2] > ARGV[1]',
+  'return tonumber(time[1] .. string.sub(time[2], 1, 3))',
+  'return tonumber(time[1] .. time[2]:sub(1, 3))',
   "redis.call('ZADD', KEYS[1], time[1] .. time[2], ARGV[1])",
   "redis.call('HSET', KEYS[1], 'at', time[1] .. '.' .. time[2], 'by', ARGV[1])",
   "redis.call('SET', KEYS[1], time[1] .. '.' .. time[2])",
@@ -32,6 +34,9 @@ it.each([
   "return time[1] .. '.' .. time[2] .. ':' .. ARGV[1]",
   "return time[1] .. '-' .. time[2]",
   'return tonumber(ARGV[1] .. ARGV[2])',
+  "time[2] = string.format('%06d', time[2]) return tonumber(time[1] .. '.' .. time[2])",
+  'math.randomseed(tonumber(time[1] .. time[2]))',
+  "return tonumber(time[1] .. string.format('%06d', time[2]):sub(1, 3))",
 ])('accepts %s', (code) => {
   expect(messagesFor(code)).toEqual([]);
 });
@@ -40,4 +45,17 @@ it('suggests code that keeps the zeros', () => {
   const [advice] = /string\.format.*/.exec(messagesFor("return time[1] .. '.' .. time[2]")[0]!) ?? [];
   const engine = new Engine({ clock: 'manual', startMs: 1_800_000_000_005 });
   expect(engine.eval(`local time = redis.call('TIME') return ${advice}`)).toBe('1800000000.005000');
+});
+
+it('suggests milliseconds if the script takes three digits', () => {
+  const [advice] =
+    /string\.format.*/.exec(messagesFor('return tonumber(time[1] .. time[2]:sub(1, 3))')[0]!) ?? [];
+  const engine = new Engine({ clock: 'manual', startMs: 1_800_000_000_005 });
+  expect(engine.eval(`local time = redis.call('TIME') return ${advice}`)).toBe('1800000000005');
+});
+
+it('is off unless you ask for it, because the same text makes a correct token', () => {
+  const source =
+    "local time = redis.call('TIME') redis.call('HSET', KEYS[1], 'token', time[1] .. '.' .. time[2])";
+  expect(lintScript(source)).toEqual([]);
 });
