@@ -9,7 +9,7 @@ import { NOT_CHECKED_MESSAGES } from '../../lint/rule/not-checked.ts';
 import { describeUnknownRule } from '../../lint/rule/syntax.ts';
 import { PLACEHOLDER_NAME, placeholderCode } from '../../lint/syntax/placeholder.ts';
 import { type AssembledScript, assembleScript } from '../embedded/assembled-script.ts';
-import type { EmbeddedScript } from '../embedded/embedded-script.ts';
+import { type EmbeddedScript, fragmentIdsOf } from '../embedded/embedded-script.ts';
 import { isJavaScriptFile } from '../embedded/source/script-selector.ts';
 import type { SourceModules } from '../embedded/source/source-file.ts';
 import type { DynamicFragment, Fragment, SourceFile } from '../embedded/source/text.ts';
@@ -49,7 +49,17 @@ export class SourceLinter {
 
   lint(scripts: readonly EmbeddedScript[]): SourceDiagnostics {
     const checkedFiles = new Set<string>();
-    const placed = scripts.flatMap((script) => this.#lintScript(script, checkedFiles));
+    const joinedIds = new Set(
+      scripts.flatMap(({ isSentToRedis, dynamicFragments, fragments }) =>
+        isSentToRedis && dynamicFragments.length > 0 ? fragmentIdsOf(fragments) : [],
+      ),
+    );
+    const placed = scripts.flatMap((script) => {
+      // The BODY in `eval(header + BODY)` is also found as a script of its own.
+      const isJoined =
+        !script.isSentToRedis && fragmentIdsOf(script.fragments).every((id) => joinedIds.has(id));
+      return this.#lintScript(isJoined ? { ...script, isAppended: true } : script, checkedFiles);
+    });
     const diagnostics = placed
       .filter((each) => each.diagnostic.rule !== 'unused-local' || isUnusedEverywhere(each, placed, scripts))
       .map(({ diagnostic }) => diagnostic);

@@ -63,7 +63,7 @@ export function collectEmbeddedScripts(
 }
 
 /** Returns an ID for each fragment of a script, made of the fragment's file path and start offset. */
-function fragmentIdsOf(fragments: readonly Fragment[]): readonly string[] {
+export function fragmentIdsOf(fragments: readonly Fragment[]): readonly string[] {
   return fragments.map((fragment) =>
     fragment.kind === 'known'
       ? `${fragment.file.path}:${fragment.start}`

@@ -218,3 +218,17 @@ it('the not-checked diagnostic is suppressed by turning its rule off, or by list
   expect(await check(files, { rules: { 'not-checked': 'off' } })).toEqual([]);
   expect(await check(files, { globals: ['ttl'] })).toEqual([]);
 });
+
+it.each([
+  ['eval(loadHeader() + BODY, 1, key)', ['a.js:1 not-checked']],
+  ['eval(`${header}\\n${BODY}`, 1, key)', ['a.js:1 not-checked']],
+  ['eval(BODY, 1, key)', ['a.js:1 unknown-global']],
+  ['eval(header + BODY, 1, key); redis.eval(BODY, 1, key)', ['a.js:1 not-checked', 'a.js:1 unknown-global']],
+])(
+  'an undeclared name in a constant is only an error if the constant runs alone: %s',
+  async (call, expected) => {
+    expect((await check({ 'a.js': `const BODY = "${TOUCH}";\nredis.${call};` })).toSorted()).toEqual(
+      expected,
+    );
+  },
+);
