@@ -138,9 +138,11 @@ export const AUDITED_MUTANTS: readonly AuditedMutant[] = [
   },
   {
     name: 'no new grace period after a crash during one',
-    subject: { scripts: editScripts([' and record.until_ms == 0\n    and', ' and']) },
+    subject: {
+      scripts: editScripts(['server.was_promoted and record.until_ms == 0', 'server.was_promoted']),
+    },
     scenario: scenarioOf('one server, appendfsync always and a crash during a grace period', 'small'),
-    breaks: 'holders keep their locks',
+    breaks: 'one holder',
   },
   {
     name: 'a server that is only new for 15 minutes, whatever maxTtlMs is',
