@@ -37,6 +37,8 @@ interface RunOptions extends ServerOptions {
 /** Exit codes from sysexits.h. */
 const EXIT_CODES = { unavailable: 69, lost: 70, held: 75 };
 const REPORT_WAIT_AFTER_MS = 1_000;
+/** Until its grant is on disk, the lock would seem to be held by someone else. */
+const REPORT_WAIT_FOR_DISK_AFTER_MS = 3_000;
 
 export async function runLocked(
   name: string,
@@ -109,15 +111,16 @@ function toRedlockOptions(options: RunOptions): RedlockOptions {
 async function acquire(
   locks: QuorumLocks,
   name: string,
-  { wait, quiet, signal }: RunOptions & { readonly signal: AbortSignal },
+  { wait, quiet, waitForDisk, signal }: RunOptions & { readonly signal: AbortSignal },
 ): Promise<Lock> {
   const hasLimit = wait === false || typeof wait === 'number';
   const options: LockOptions = { signal, ...(hasLimit && { waitMs: Number(wait) }) };
   let isWaiting = quiet !== true;
+  const reportAfterMs = waitForDisk === true ? REPORT_WAIT_FOR_DISK_AFTER_MS : REPORT_WAIT_AFTER_MS;
   const timer = setTimeout(async () => {
     const obstacle = await describeAcquireFailure(locks, name);
     if (isWaiting) console.error(`Waiting for the lock on ${escapeControlCharacters(name)}${obstacle}`);
-  }, REPORT_WAIT_AFTER_MS);
+  }, reportAfterMs);
   try {
     // If `--wait` sets no time limit, retry for as long as someone else holds the lock. Any other error, such as a
     // Redis outage, stops the retries.

@@ -39,7 +39,7 @@ export const RELEASES = {
   '0.11.0': await load<ReleaseWithDropIn>('0.11.0'), // e4d96fe6
   '0.12.0': await load<ReleaseWithFence>('0.12.0'), // 90c62bc2
   '0.13.0': await load<ReleaseWithFence>('0.13.0'), // 9d2648b0
-  '0.14.0': await load<ReleaseWithFence>('0.14.0'),
+  '0.14.0': await load<ReleaseWithFence>('0.14.0'), // c7052e3b
 };
 
 /** The manual of 0.7 told operators to announce a move with this script. Its argument is a number of seconds. */
