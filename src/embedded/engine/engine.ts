@@ -548,8 +548,9 @@ export class Engine {
    * Promotes a replica, which takes over the engine's address, as in a managed service. Calls and new connections go to
    * the new master. It works with a killed engine too, if that has `replica: true`. On a manual clock, this takes 1 ms.
    *
-   * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet, up to 10,000 writes or 4 MB. A
-   * `WAIT` saves the writes before it. With `planned`, clients stay connected to the old master, and get `READONLY`.
+   * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet. The replica catches up whenever it
+   * is more than 10,000 writes or 4 MB behind, so fewer may be lost. A `WAIT` saves the writes before it. With
+   * `planned`, clients stay connected to the old master, and get `READONLY`.
    *
    * @throws TypeError if the engine has a data directory, or lacks the replica that this failover needs.
    * @example

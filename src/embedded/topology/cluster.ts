@@ -193,8 +193,9 @@ export class Cluster {
   /**
    * Immediately promotes a replica of the given master. If the old master is running, it becomes a replica.
    *
-   * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet, up to 10,000 writes or 4 MB. A
-   * read from the replica, or a `WAIT`, saves the writes before it.
+   * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet. The replica catches up whenever it
+   * is more than 10,000 writes or 4 MB behind, so fewer may be lost. A read from the replica, or a `WAIT`,
+   * saves the writes before it.
    *
    * @returns The new master.
    * @throws Error if the node has no running replica.

@@ -203,8 +203,9 @@ export class ReplicaSet {
   /**
    * Immediately promotes the best replica. The old master becomes a replica.
    *
-   * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet, up to 10,000 writes or 4 MB. A
-   * read from the replica, or a `WAIT`, saves the writes before it.
+   * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet. The replica catches up whenever it
+   * is more than 10,000 writes or 4 MB behind, so fewer may be lost. A read from the replica, or a `WAIT`,
+   * saves the writes before it.
    *
    * The sentinels disconnect the old master's clients. With `planned`, those stay connected and get `READONLY`, as after
    * the `FAILOVER` command, and no write is lost.

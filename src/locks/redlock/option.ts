@@ -168,9 +168,9 @@ export interface RedlockOptions
    */
   readonly instanceTimeoutMs?: number;
   /**
-   * With several servers, a request goes to a quorum first, and to the remaining servers after this delay, in
-   * milliseconds. Most locks are granted without the remaining servers. A lock that is held for longer is copied to
-   * them afterwards. With 0, all servers are asked at once.
+   * With several servers, a request goes to a quorum first. If the lock hasn't been granted after this many
+   * milliseconds, the remaining servers are asked too. With 0, all servers are asked at once. Either way, a lock that
+   * is still held 10 ms after its grant is copied to the remaining servers.
    * @defaultValue `20`
    */
   readonly spareAfterMs?: number;

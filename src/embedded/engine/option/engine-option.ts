@@ -53,8 +53,8 @@ export interface EngineOptions {
   readonly config?: ConfigOption;
   /**
    * The server version to emulate where versions differ, such as `'valkey-9.1'`. Pass an object instead to override
-   * individual behaviours of Redis 7.0.
-   * @defaultValue `'redis-7.0'`
+   * individual behaviours of the default.
+   * @defaultValue Redis 7.0, plus the commands of newer versions
    */
   readonly compat?: CompatServer | Partial<Compat>;
   /**

@@ -31,7 +31,7 @@ export interface LoadReport {
   readonly modules: readonly string[];
   /** Anything else that wasn't loaded, such as arrays that `skipModules` skipped. Undefined if there is nothing. */
   readonly dropped?: readonly DroppedData[];
-  /** Always 0. In earlier versions, this was the number of hash fields whose TTL was dropped during loading. */
+  /** Always 0, because hash fields keep their TTLs when they are loaded. */
   readonly persistedFields: number;
 }
 
