@@ -3,7 +3,7 @@ import { bySeverity } from '../../test-tools/lab/check/severity.ts';
 import type { Topology } from '../../test-tools/lab/instance/deployment.ts';
 import { renderReport } from '../../test-tools/lab/picture/page.ts';
 import { type Exploration, explore } from '../../test-tools/lab/search/explore.ts';
-import { writeTimeline } from '../../test-tools/lab/story/text-timeline.ts';
+import { FailureReporter } from '../../test-tools/lab/story/failure-reporter.ts';
 import { openLibrary } from './installed-library.ts';
 import { untilInterrupted } from './interrupt.ts';
 import { createRunCounter } from './progress.ts';
@@ -41,8 +41,8 @@ export async function labExplore(flags: ExploreFlags): Promise<void> {
   ).finally(counter.end);
   console.log(formatSummary(result, flags));
   const findings = result.findings.toSorted(bySeverity);
-  const runs = new Map(findings.map((finding) => [finding.token, finding]));
-  for (const { history, judged } of runs.values()) console.log(`\n${writeTimeline(history, judged)}`);
+  const reporter = new FailureReporter();
+  for (const finding of findings) console.log(`\n${reporter.report(finding)}`);
   if (findings.length > 0) await writeReport(flags.html, () => renderReport(findings));
   if (result.findings.some(({ verdict }) => verdict === 'inside')) process.exitCode = 1;
 }

@@ -6,7 +6,7 @@ import { reportJunit } from '../../test-tools/lab/report/junit.ts';
 import { matrixHtml } from '../../test-tools/lab/report/matrix-html.ts';
 import { type LibraryTally, type PromiseTally, reportJson } from '../../test-tools/lab/report/tally.ts';
 import type { SearchResult } from '../../test-tools/lab/search/search.ts';
-import { writeTimeline } from '../../test-tools/lab/story/text-timeline.ts';
+import { FailureReporter } from '../../test-tools/lab/story/failure-reporter.ts';
 import type { SearchFlags } from './option.ts';
 import { searchLibrary } from './search.ts';
 import { writeReport } from './write-report.ts';
@@ -21,22 +21,27 @@ export async function labRun(flags: RunFlags): Promise<void> {
   const { tally } = result;
   const findings = result.findings.toSorted(bySeverity);
   console.log(formatSummary(result, flags));
-  // Violations of several guarantees may have shrunk to the same run, so print each run once.
-  const runs = new Map(findings.map((finding) => [finding.token, finding]));
-  for (const { history, judged } of runs.values()) console.log(`\n${writeTimeline(history, judged)}`);
+  const reporter = new FailureReporter();
+  for (const finding of findings) console.log(`\n${reporter.report(finding)}`);
   await writeReport(flags.html, () => (findings.length === 0 ? matrixHtml([tally]) : renderReport(findings)));
   await writeReport(flags.json, () => reportJson([tally]));
   await writeReport(flags.junit, () => reportJunit([tally]));
   if (tally.promises.some(({ outcome }) => outcome === 'inside')) process.exitCode = 1;
 }
 
-function formatSummary({ tally, seconds, unchecked }: SearchResult, { level, seed }: SearchFlags): string {
+function formatSummary(
+  { tally, seconds, unchecked, inapplicable = [] }: SearchResult,
+  { level, seed }: SearchFlags,
+): string {
   const { library, runs, acquisitions, promises } = tally;
   const seeds = runs === 0 ? 'no seeds tried' : `seeds ${seed} to ${seed + runs - 1}`;
   const head = `${library} at the ${level} level: ${seeds}, ${acquisitions} acquisitions, ${seconds.toFixed(1)} s`;
   return [
     head,
-    ...promises.map((promise) => formatGuaranteeLine(promise, tally, unchecked?.[promise.promise])),
+    ...promises
+      .filter(({ promise }) => !inapplicable.includes(promise))
+      .map((promise) => formatGuaranteeLine(promise, tally, unchecked?.[promise.promise])),
+    ...(inapplicable.length > 0 ? [`Not for this kind of lock: ${inapplicable.join(', ')}`] : []),
   ].join('\n');
 }
 

@@ -2,7 +2,9 @@
  * The modules that a test has replaced in one simulated process. A path or path alias is compared by the file that it
  * resolves to, so every import of that file gets the mock. A package or path alias also matches as written.
  */
-import { dirname, resolve } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { tryOrUndefined } from '../../base/error.ts';
 import { toModuleNamespace } from './es-module/module-format.ts';
 import type { LoadMethod } from './es-module/resolve.ts';
 import { isPath, type Project } from './project.ts';
@@ -42,7 +44,14 @@ export class ModuleMocks {
     try {
       return this.#project.resolve(name, from, 'require');
     } catch {
-      return resolve(dirname(from), name).replace(/\.[cm]?[jt]s$/, '');
+      return followSymlinks(resolve(dirname(from), name)).replace(/\.[cm]?[jt]s$/, '');
     }
   }
+}
+
+/** Resolves the symlinks in the part of a path that exists, as Node does for the files that it loads. */
+function followSymlinks(path: string): string {
+  const parent = dirname(path);
+  if (parent === path) return path;
+  return join(tryOrUndefined(() => realpathSync(parent)) ?? followSymlinks(parent), basename(path));
 }

@@ -5,9 +5,10 @@
  */
 import { isIP } from 'node:net';
 import { Duplex } from 'node:stream';
-import type { Timer, World } from '../../base/world.ts';
+import type { World } from '../../base/world.ts';
 import type { ClientConnection, Network, Peer, SocketEvents, SocketFault } from './network.ts';
 import { createDnsLookupError, createSocketError } from './system-error.ts';
+import type { WorldTimer } from './virtual-timer.ts';
 
 /** The process that a socket belongs to. */
 export interface SocketContext {
@@ -45,7 +46,7 @@ export class VirtualSocket extends Duplex implements SocketEvents {
    * A pending `write` or `end` call that is waiting for the socket to connect. A stream has at most one in progress.
    */
   #pendingWrite: (() => void) | undefined;
-  #idleTimer: Timer | undefined;
+  #idleTimer: WorldTimer | undefined;
   #lastActiveAtMs = 0;
 
   constructor(context: SocketContext, { allowHalfOpen = false, signal }: ConnectOptions = {}) {
@@ -220,6 +221,8 @@ export class VirtualSocket extends Duplex implements SocketEvents {
       this.#idleTimer = undefined;
       this.emit('timeout');
     }, afterMs);
+    // As in Node, this timer doesn't keep a process alive, so it isn't a leak.
+    this.#idleTimer.unref?.();
   }
 
   destroySoon(): void {

@@ -7,7 +7,7 @@ import type { Timer, World } from '../../base/world.ts';
 
 type Callback = (...args: unknown[]) => void;
 /** A World's timer. Only some Worlds support `ref` and `unref`. */
-type WorldTimer = Timer & { ref?(): void; unref?(): void; isInterval?: boolean };
+export type WorldTimer = Timer & { ref?(): void; unref?(): void; isInterval?: boolean };
 
 /** The longest delay that Node's timers support. Node treats a longer delay as 1 ms, and prints a warning. */
 const MAX_DELAY_MS = 2 ** 31 - 1;

@@ -28,6 +28,7 @@ const CLIENT_FIELDS = { client: stringField };
 const CALL_FIELDS = { client: stringField, op: countField };
 const LOCK_FIELDS = { client: stringField, lock: countField };
 const KEY_FIELDS = { instance: stringField, key: stringField, owner: stringField };
+const KEY_REMOVAL_FIELDS = { ...KEY_FIELDS, isGivenUp: optional(booleanField) };
 const KEY_WRITE_FIELDS = { ...KEY_FIELDS, untilUs: optional(timestampField), by: optional(stringField) };
 const LINK_FIELDS = { instance: stringField, client: stringField };
 const MESSAGE_FIELDS = { ...LINK_FIELDS, message: countField, way: oneOf('to', 'from'), text: stringField };
@@ -83,9 +84,9 @@ const EVENT_SCHEMAS: EventSchemas = {
   'clock-rate': { node: stringField, rate: nonNegativeField },
   'key-granted': KEY_WRITE_FIELDS,
   'key-extended': KEY_WRITE_FIELDS,
-  'key-released': KEY_FIELDS,
-  'key-expired': KEY_FIELDS,
-  'key-evicted': KEY_FIELDS,
+  'key-released': KEY_REMOVAL_FIELDS,
+  'key-expired': KEY_REMOVAL_FIELDS,
+  'key-evicted': KEY_REMOVAL_FIELDS,
   crash: { instance: stringField },
   slow: { instance: stringField, forUs: countField },
   lag: { instance: stringField, byUs: countField },

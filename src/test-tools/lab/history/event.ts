@@ -207,7 +207,11 @@ export type InstanceEvent =
       readonly untilUs?: number;
       readonly by?: string;
     })
-  | (KeyFields & { readonly kind: 'key-released' | 'key-expired' | 'key-evicted' })
+  | (KeyFields & {
+      readonly kind: 'key-released' | 'key-expired' | 'key-evicted';
+      /** Set if a lock with only a TTL has deleted its own key while its client was still working. */
+      readonly isGivenUp?: boolean;
+    })
   | (InstanceFields & { readonly kind: 'crash' })
   | (InstanceFields & { readonly kind: 'slow'; readonly forUs: number })
   /** Replication is delayed by `byUs` from now on; 0 ends the delay. */

@@ -32,6 +32,8 @@ interface OwnerFields {
 
 /** The maximum number of events in a run. A run with more is probably stuck in a loop. */
 const MAX_EVENTS = 1_000_000;
+/** A shorter random value could be part of another value by chance. */
+const MIN_RANDOM_ID_LENGTH = 8;
 
 export class Recorder {
   readonly #timeline: Timeline;
@@ -42,6 +44,11 @@ export class Recorder {
   /** The random values that processes have generated, and the calls that generated them. */
   readonly #randomValues = new Set<string>();
   readonly #callsWithRandomValue = new Set<string>();
+  /** The random values that are long enough to be recognised inside another value, the oldest first. */
+  readonly #randomIds: { readonly id: string; readonly client: string }[] = [];
+  /** The number of each client's latest `acquire` call. */
+  readonly #latestCallByClient = new Map<string, number>();
+  readonly #ttlOnlyLocksInUse = new Set<string>();
   #renamedValueCount = 0;
   /**
    * Maps provisional owner names such as `c1/~4`, used while it was unknown which call generated a lock value, to final
@@ -82,6 +89,15 @@ export class Recorder {
     const event = newEvent as { client?: string };
     event.client = client;
     this.write(event as NewEvent);
+    if (newEvent.kind === 'acquire') this.#latestCallByClient.set(client, newEvent.op);
+    else if (newEvent.kind === 'leave') this.#ttlOnlyLocksInUse.delete(`${client}/${newEvent.lock}`);
+    else if (newEvent.kind === 'granted' && newEvent.isTtlOnly)
+      this.#ttlOnlyLocksInUse.add(`${client}/${newEvent.op}`);
+  }
+
+  /** Whether `sender` is the process that is still working under this lock, and the lock has only a TTL. */
+  isWorkingUnder(owner: string, sender: SendingCall): boolean {
+    return this.#ttlOnlyLocksInUse.has(owner) && owner.startsWith(`${sender.client}/`);
   }
 
   nextMessageNumber(): number {
@@ -91,6 +107,7 @@ export class Recorder {
   /** Records that a process has generated a random value, which it may send much later as the value of a lock. */
   onRandomValue(value: string, sender: SendingCall): void {
     this.#randomValues.add(value);
+    if (value.length >= MIN_RANDOM_ID_LENGTH) this.#randomIds.push({ id: value, client: sender.client });
     this.#callsWithRandomValue.add(this.ownerOf(value, sender));
     if (sender.op === 0) this.#reusableValues.add(value);
   }
@@ -99,7 +116,7 @@ export class Recorder {
   ownerOf(value: string, sender: SendingCall): string {
     let owner = this.#ownerByValue.get(value);
     if (owner === undefined) {
-      owner = this.#nameOf(sender);
+      owner = this.#findWaiter(value, sender) ?? this.#nameOf(sender);
       this.#ownerByValue.set(value, owner);
     }
     return owner;
@@ -112,6 +129,8 @@ export class Recorder {
   ownerOfWrite(value: string, sender: SendingCall, before: string | undefined): string {
     // `op` is 0 if no client made the write, as after a restart of the server.
     if (sender.op === 0 || this.#isTiedToCall(value, sender)) return this.ownerOf(value, sender);
+    const waiter = this.#findWaiter(value, sender);
+    if (waiter !== undefined) return waiter;
     if (before?.startsWith(`${sender.client}/`)) return before;
     const known = this.#ownerByValue.get(value);
     // With concurrent callers, one call's writes to several instances must share their provisional name.
@@ -131,6 +150,19 @@ export class Recorder {
     if (!this.#ownerByValue.has(value) || this.#reusableValues.has(value)) return false;
     if (sender.op === undefined || !this.#randomValues.has(value)) return true;
     return this.#callsWithRandomValue.has(this.#nameOf(sender));
+  }
+
+  /**
+   * Returns the call of another process for which `sender` writes a value, as when a release hands the lock to a waiter.
+   * The newest random ID in the value shows whose it is. If a process reuses its ID, that is its latest call.
+   */
+  #findWaiter(value: string, sender: SendingCall): string | undefined {
+    const origin = this.#randomIds.findLast(({ id }) => value.includes(id));
+    if (origin === undefined || origin.client === sender.client) return undefined;
+    const { id, client } = origin;
+    return this.#reusableValues.has(id)
+      ? `${client}/${this.#latestCallByClient.get(client) ?? 0}`
+      : this.#ownerByValue.get(id);
   }
 
   /** Returns the name of a call, or a new provisional name if the call is unknown. */

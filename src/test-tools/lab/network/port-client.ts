@@ -2,6 +2,7 @@
  * A minimal stand-in for an ioredis client, which published libraries get at the `port` level. It has the methods that
  * lock libraries call, accepts arrays and callbacks as ioredis does, and sends one message per call.
  */
+import { commandTable } from '../../../embedded/commands/table.ts';
 import type { SendingCall } from '../history/recorder.ts';
 import type { PortConnection } from './port-connection.ts';
 
@@ -32,12 +33,14 @@ const LOCK_LIBRARY_COMMANDS = [
   ...['incr', 'zadd', 'zrem', 'zcard', 'zrank', 'zrange', 'zremrangebyscore', 'publish'],
 ];
 
-/** Methods of ioredis that hand-written locks also call, and that need the `socket` level. */
-const MISSING_METHODS = [
-  ...['multi', 'pipeline', 'watch', 'unwatch', 'call', 'duplicate', 'subscribe', 'psubscribe', 'wait'],
-  ...['blpop', 'brpop', 'lpush', 'rpush', 'lpop', 'rpop', 'lrem', 'sadd', 'srem', 'mget', 'getex', 'decr'],
-  ...['hset', 'hsetnx', 'hget', 'hgetall', 'hdel', 'hincrby'],
-];
+/** The methods of ioredis, without their variants such as `getBuffer` and `scanStream`. Most need the `socket` level. */
+const IOREDIS_METHODS = new Set([
+  ...commandTable.declaredNames,
+  'pipeline',
+  'call',
+  'duplicate',
+  'sendCommand',
+]);
 const ON_MISSING_METHOD = Symbol('onMissingMethod');
 
 /**
@@ -48,7 +51,8 @@ const CLIENT_PROTOTYPE = new Proxy(
   {},
   {
     get(target, name, client) {
-      if (MISSING_METHODS.includes(name as string)) client[ON_MISSING_METHOD]?.(name);
+      if (typeof name === 'string' && IOREDIS_METHODS.has(name.replace(/(Buffer)?(Stream)?$/, '')))
+        client[ON_MISSING_METHOD]?.(name);
       return Reflect.get(target, name, client);
     },
   },
@@ -128,10 +132,15 @@ function describeRequest(name: string, args: readonly Argument[]): string {
   return format([name, short, ...args.slice(1)]);
 }
 
-/** Flattens nested arrays of arguments. `Array.flat` is avoided because it took a sixteenth of a run's time. */
+/**
+ * Flattens nested arrays, and converts other values to strings, as ioredis does. `Array.flat` is avoided because it took a
+ * sixteenth of a run's time.
+ */
 function flattenArguments(args: Argument[], given: readonly unknown[]): void {
   for (const arg of given) {
     if (Array.isArray(arg)) flattenArguments(args, arg);
-    else args.push(arg as Argument);
+    else if (typeof arg === 'string' || typeof arg === 'number' || ArrayBuffer.isView(arg))
+      args.push(arg as Argument);
+    else args.push(String(arg ?? ''));
   }
 }

@@ -14,7 +14,7 @@ export type ClientName = 'ioredis' | 'ioredis6' | 'redis';
 /** The clients of one process, one for each instance. */
 export interface OpenClients {
   readonly clients: readonly unknown[];
-  /** Whether a client may have a timer that `close` doesn't stop. */
+  /** Whether a client, or a duplicate of it, may have a timer that `close` doesn't stop. */
   hasOwnTimer(): boolean;
   close(): void;
 }
@@ -75,10 +75,11 @@ const openIoredis: ClientOpener = (module, topology, host) => {
   const client = IOREDIS_FACTORIES[topology](module as IoredisModule, host);
   // Without a listener, ioredis logs connection errors. They reach the callers as rejections anyway.
   client.on('error', () => {});
+  const copies = trackDuplicates(client);
   return {
     client,
     // Version 5 waits two seconds for a socket to close, even if that has closed already.
-    hasOwnTimer: () => client.status !== 'ready',
+    hasOwnTimer: () => copies.some(({ status }) => status !== 'ready'),
     close: () => client.disconnect(),
   };
 };
@@ -88,13 +89,29 @@ const openNodeRedis: ClientOpener = (module, topology, host) => {
   client.on('error', () => {});
   // node-redis reconnects automatically, and queues commands in the meantime.
   client.connect().catch(() => {});
+  const copies = trackDuplicates(client);
   return {
     client,
     // Its sleep between two attempts to connect can't be cancelled.
-    hasOwnTimer: () => client.isReady === false,
+    hasOwnTimer: () => copies.some(({ isReady }) => isReady === false),
     close: () => (client.destroy ? client.destroy() : void client.disconnect().catch(() => {})),
   };
 };
+
+/** Returns a list that contains the client, and later also the copies that a lock makes with `duplicate()`. */
+function trackDuplicates<Client extends object>(client: Client, copies: Client[] = []): readonly Client[] {
+  copies.push(client);
+  const { duplicate } = client as { duplicate?: (...args: unknown[]) => Client };
+  if (duplicate === undefined) return copies;
+  Object.assign(client, {
+    duplicate(...args: unknown[]) {
+      const copy = duplicate.apply(this, args);
+      trackDuplicates(copy, copies);
+      return copy;
+    },
+  });
+  return copies;
+}
 
 const CLIENT_OPENERS: { readonly [Name in ClientName]: ClientOpener } = {
   ioredis: openIoredis,

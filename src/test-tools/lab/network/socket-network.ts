@@ -34,6 +34,8 @@ interface SocketNetworkOptions {
   readonly sender: () => SendingCall;
   /** Whether every unknown host name and address leads to the first instance. */
   readonly redirectsAll?: boolean;
+  /** Called with the bytes that the process writes to a connection. */
+  readonly onSent?: (bytes: Buffer) => void;
 }
 
 export class SocketNetwork implements Network {
@@ -41,6 +43,7 @@ export class SocketNetwork implements Network {
   readonly #machine: Machine;
   readonly #getSender: () => SendingCall;
   readonly #redirectsAll: boolean;
+  readonly #onSent: ConnectionOptions['onSent'];
   readonly #routes = new Map<string, Route>();
   readonly #addressByName = new Map<string, string>();
   #lastPort = FIRST_LOCAL_PORT;
@@ -49,9 +52,10 @@ export class SocketNetwork implements Network {
   constructor(
     machine: Machine,
     routes: readonly Route[],
-    { sender, redirectsAll = false }: SocketNetworkOptions,
+    { sender, redirectsAll = false, onSent }: SocketNetworkOptions,
   ) {
     this.#redirectsAll = redirectsAll;
+    this.#onSent = onSent;
     this.#machine = machine;
     this.#getSender = sender;
     routes.forEach((route, index) => {
@@ -77,6 +81,7 @@ export class SocketNetwork implements Network {
       peer,
       events,
       sender: this.#getSender,
+      onSent: this.#onSent,
     });
   }
 }
@@ -101,6 +106,7 @@ interface ConnectionOptions {
   readonly peer: Peer;
   readonly events: SocketEvents;
   readonly sender: () => SendingCall;
+  readonly onSent: SocketNetworkOptions['onSent'];
 }
 
 class SimulatedConnection implements ClientConnection {
@@ -127,6 +133,7 @@ class SimulatedConnection implements ClientConnection {
 
   write(bytes: Buffer): void {
     const sender = this.#options.sender();
+    this.#options.onSent?.(bytes);
     this.#linkConnection.send({
       direction: 'to',
       describe: () => formatRequests(bytes),

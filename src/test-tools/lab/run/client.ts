@@ -34,7 +34,8 @@ export interface ClientContext {
   readonly fixedWorkMs: number | undefined;
   /** The calls whose lock renews itself or aborts its signal, although it has no deadline. */
   readonly heldUntilReleased: readonly LockCall[];
-  readonly isFaultless: boolean;
+  /** The time from which no fault can block a renewal. */
+  readonly undisturbedFromUs: number;
   /** How many clients may hold a resource at once. */
   readonly permits: number;
   /** The fraction of requests that ask for a read lock. */
@@ -407,9 +408,9 @@ export class Client {
     const untilUs = this.#toDeadlineUs(lock.remainingMs?.(held));
     const isHeldUntilTold = lock.remainingMs !== undefined && lock.signal !== undefined;
     const isTtlOnly = untilUs === undefined && !isHeldUntilTold;
-    const { heldUntilReleased, isFaultless } = this.#context;
+    const { heldUntilReleased, undisturbedFromUs, recorder } = this.#context;
     // Without a signal, a lock can do nothing about a fault that blocks its renewals.
-    const canKeepClaim = lock.signal !== undefined || isFaultless;
+    const canKeepClaim = lock.signal !== undefined || recorder.nowUs >= undisturbedFromUs;
     return {
       untilUs,
       isTtlOnly,

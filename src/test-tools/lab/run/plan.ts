@@ -200,6 +200,13 @@ export interface Plan {
    */
   readonly heldUntilReleased?: readonly ('acquire' | 'using')[];
   /**
+   * The time by which the clients must have recovered from all faults, in milliseconds from the start of the run. For
+   * locks that are granted later, `heldUntilReleased` applies as in a plan without faults.
+   *
+   * @defaultValue never
+   */
+  readonly recoveredAtMs?: number;
+  /**
    * The time at which all faults end while the clients keep running, in milliseconds from the start of the run. With 0,
    * faults end only when the clients are done.
    */
@@ -281,6 +288,7 @@ const PLAN_OPTION_NAMES: readonly (keyof PlanChanges)[] = [
   'late',
   'lateCalls',
   'heldUntilReleased',
+  'recoveredAtMs',
   'healMs',
   'assumptions',
   'guarantees',
@@ -345,9 +353,10 @@ export function completePlan(plan: Plan): CompletePlan {
   return { ...plan, workload: { ...DEFAULT_WORKLOAD, ...plan.workload } };
 }
 
-/** Whether nothing in a plan can keep a client's commands from Redis. */
-export function isFaultless({ faults, late, lateCalls, network }: Plan): boolean {
-  return faults.length === 0 && late.length === 0 && !lateCalls && network.lossShare === 0;
+/** Returns the time from which nothing in a plan can keep a client's commands from Redis, or Infinity. */
+export function undisturbedFromMs({ faults, late, lateCalls, network, recoveredAtMs }: Plan): number {
+  const isFaultless = faults.length === 0 && late.length === 0 && !lateCalls && network.lossShare === 0;
+  return isFaultless ? 0 : (recoveredAtMs ?? Number.POSITIVE_INFINITY);
 }
 
 /** Upper limits for the values in a plan, including plans read from replay tokens. */
@@ -381,6 +390,7 @@ export function checkPlan(plan: CompletePlan): void {
   checkInteger('driftPpm', clocks.driftPpm, 0, PLAN_LIMITS.driftPpm);
   checkInteger('offsetMs', clocks.offsetMs, 0, PLAN_LIMITS.ms);
   checkInteger('healMs', healMs, 0, PLAN_LIMITS.ms);
+  checkInteger('recoveredAtMs', plan.recoveredAtMs ?? 0, 0, PLAN_LIMITS.ms);
   for (const fault of faults) checkFault(plan, fault);
   const { lateCalls = 0 } = plan;
   checkNumber('lateCalls', lateCalls, 0, 1);

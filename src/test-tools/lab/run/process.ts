@@ -12,6 +12,7 @@ import { recordOwners } from '../history/lock-value.ts';
 import type { Recorder, SendingCall } from '../history/recorder.ts';
 import type { Topology } from '../instance/deployment.ts';
 import { type ClientName, type OpenClients, openClients } from '../network/redis-client.ts';
+import { ReplyCheck } from '../network/reply-check.ts';
 import { addressOf, type Route, SocketNetwork } from '../network/socket-network.ts';
 import { BusyLoopGuard } from '../world/busy-loop.ts';
 import type { Machine } from '../world/machine.ts';
@@ -28,12 +29,15 @@ export interface ProcessContext {
   readonly compiledFiles: CompiledFiles;
   readonly project: Project;
   readonly application: Pick<ClientAdapter, 'createsClients' | 'env'>;
+  /** Called with the name of a command that a Redis client has resolved without sending it. */
+  readonly onWrongReply: (command: string) => void;
 }
 
 /** The modules of one process. `require` resolves specifiers as a file in the project's directory would. */
 export interface ProcessModules {
   readonly graph: ModuleGraph;
   readonly require: ClientContext['require'];
+  readonly replyCheck: ReplyCheck;
 }
 
 /** Runs that share their compiled files also share a project for each directory, and with it its caches. */
@@ -48,9 +52,11 @@ export function openProject(directory: string, compiledFiles: CompiledFiles): Pr
 
 export function createProcessModules(machine: Machine, context: ProcessContext): ProcessModules {
   const { timeline, recorder, routes, sender, compiledFiles, project, application } = context;
+  const replyCheck = new ReplyCheck(context.onWrongReply);
   const network = new SocketNetwork(machine, routes, {
     sender,
     redirectsAll: application.createsClients === true,
+    onSent: (bytes) => replyCheck.onSent(bytes),
   });
   const bound = new BusyLoopGuard(timeline, (error) => timeline.reportUncaughtError(error));
   const monitor = {
@@ -70,6 +76,7 @@ export function createProcessModules(machine: Machine, context: ProcessContext):
   const from = project.testFile;
   return {
     graph,
+    replyCheck,
     require: (name, mocks = {}) => {
       for (const [mocked, exports] of Object.entries(mocks)) graph.mock(mocked, from, exports);
       return graph.require(name, from);
@@ -79,13 +86,16 @@ export function createProcessModules(machine: Machine, context: ProcessContext):
 
 /** Creates one real client for each instance. */
 export function openRealClients(
-  { graph }: ProcessModules,
+  { graph, replyCheck }: ProcessModules,
   client: ClientName,
   context: ProcessContext,
 ): OpenClients {
   const { routes, topology } = context;
   const hosts = routes.map((_, place) => addressOf(place));
-  return openClients(client, graph, { hosts, topology, from: context.project.testFile });
+  const opened = openClients(client, graph, { hosts, topology, from: context.project.testFile });
+  // The clients for Sentinel and clusters have a different `sendCommand`.
+  if (client === 'redis' && topology === 'single') replyCheck.watch(opened.clients[0] as object);
+  return opened;
 }
 
 /** Wraps real clients in the Instance interface, for tidelock's own locks. */

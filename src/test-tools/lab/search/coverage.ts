@@ -1,5 +1,6 @@
 /** Works out which guarantees a search didn't check, and why. Those must not be reported as kept. */
 
+import type { AdapterMetadata, BasicLock } from '../adapter/adapter.ts';
 import type { Verdict } from '../check/check-run.ts';
 import { WatchedKeys } from '../check/facts/watched-keys.ts';
 import type { GuaranteeName } from '../check/guarantee/violation.ts';
@@ -16,21 +17,61 @@ const NO_MUTEX = 'no run used the lock as a mutex';
 const NO_KEYS = "the adapter didn't recognise the lock's keys";
 const NO_READER_KEYS = "the adapter didn't recognise the readers' keys";
 
-/** Explains why a guarantee applied to no run. */
-const NOT_APPLICABLE_REASONS: UncheckedGuarantees = {
+const NO_TOKENS = 'set fenced: true in the adapter to check its fencing tokens';
+
+/** Explains why a guarantee applied to no run, although it could for this kind of lock. */
+const UNUSED_REASONS: UncheckedGuarantees = {
   exclusion: NO_MUTEX,
   linearizable: NO_MUTEX,
-  'readers-writers': 'no read lock was granted (see readReader)',
-  permits: 'the lock is not a semaphore (see permits)',
-  told: 'the adapter has no tells, or the lab saw neither a deadline nor a key',
-  tokens: 'the adapter has fenced: false, or the lock is a semaphore',
-  'lost-update': 'the adapter has fenced: false',
-  bypass: 'the search sets no limit (see guarantees.bypass)',
-  failover: 'no mutex was tested in a Sentinel or cluster failover',
+  'readers-writers': 'no read lock was granted',
+  told: 'to check how soon the signal aborts after the lock expires, set a limit with `tells` in the adapter',
+  tokens: NO_TOKENS,
+  'lost-update': NO_TOKENS,
+  bypass: 'if waiters should be served in order, limit how many may overtake with guarantees: { bypass: 20 }',
+  failover: "if your Redis has replicas, test failovers with the topology 'sentinel' or 'cluster'",
   'once-per-period': 'no periodic job ran',
   'one-adopter': 'no lock was transferred',
   deadline: NO_KEYS,
   orphans: NO_KEYS,
+};
+
+interface Requirement {
+  readonly isMetBy: (adapter: AdapterMetadata, lock: BasicLock) => boolean;
+  /** The reason to give otherwise. */
+  readonly lack: string;
+}
+
+const isSemaphore = ({ permits = 1 }: AdapterMetadata) => permits > 1;
+const MUTEX: Requirement = { isMetBy: (adapter) => !isSemaphore(adapter), lack: 'the lock is not a mutex' };
+const FENCED: Requirement = {
+  isMetBy: (adapter, { token }) => (adapter.fenced || token !== undefined) && !isSemaphore(adapter),
+  lack: 'the lock is not a mutex with fencing tokens',
+};
+
+/** The kind of lock that a guarantee is about. Those that aren't listed apply to every lock. */
+const REQUIREMENTS: Readonly<Partial<Record<GuaranteeName, Requirement>>> = {
+  exclusion: MUTEX,
+  linearizable: MUTEX,
+  failover: MUTEX,
+  permits: { isMetBy: isSemaphore, lack: 'the lock is not a semaphore' },
+  'readers-writers': {
+    isMetBy: ({ readReader }) => readReader !== undefined,
+    lack: 'the lock has no readers',
+  },
+  told: {
+    isMetBy: ({ tells }, { signal, using, elect }) => (tells ?? signal ?? using ?? elect) !== undefined,
+    lack: 'the lock has no signal',
+  },
+  tokens: FENCED,
+  'lost-update': FENCED,
+  'once-per-period': {
+    isMetBy: (_, { runOnce }) => runOnce !== undefined,
+    lack: 'the lock runs no periodic jobs',
+  },
+  'one-adopter': {
+    isMetBy: (_, { transfer }) => transfer !== undefined,
+    lack: "the lock can't be transferred",
+  },
 };
 
 /** Without a lock's keys, the lab misses its heartbeat and its real TTL, and so can't tell how long it is held. */
@@ -48,8 +89,15 @@ export class Coverage {
   readonly #decided = new Set<GuaranteeName>();
   readonly #grantedModes = new Set<Mode>();
   readonly #watchedModes = new Set<Mode>();
+  readonly #adapter: AdapterMetadata;
+  #lock: BasicLock | undefined;
 
-  addRun({ events }: History, { promises }: Verdict): void {
+  constructor(adapter: AdapterMetadata) {
+    this.#adapter = adapter;
+  }
+
+  addRun({ events }: History, { promises }: Verdict, lock: BasicLock | undefined): void {
+    this.#lock ??= lock;
     for (const { promise, outcome } of promises)
       if (outcome !== 'unpromised' && outcome !== 'undecided') this.#decided.add(promise);
     const requests = new Map<number, EventOf<'acquire'>>();
@@ -74,13 +122,29 @@ export class Coverage {
     return Object.fromEntries(
       promises.flatMap(({ promise, outcome }) => {
         if (outcome === 'inside') return [];
-        const reason =
-          outcome === 'unpromised'
-            ? (NOT_APPLICABLE_REASONS[promise] ?? 'it applied to no run')
-            : this.#findGap(promise);
+        const reason = outcome === 'unpromised' ? this.#explainUnused(promise) : this.#findGap(promise);
         return reason === undefined ? [] : [[promise, reason]];
       }),
     );
+  }
+
+  /** Lists the unchecked guarantees that are about another kind of lock, so that no option would turn them on. */
+  listInapplicable({ promises }: LibraryTally): readonly GuaranteeName[] {
+    return promises
+      .filter(({ promise, outcome }) => outcome === 'unpromised' && this.#findLack(promise) !== undefined)
+      .map(({ promise }) => promise);
+  }
+
+  #findLack(guarantee: GuaranteeName): string | undefined {
+    const requirement = REQUIREMENTS[guarantee];
+    return this.#lock === undefined || requirement?.isMetBy(this.#adapter, this.#lock)
+      ? undefined
+      : requirement?.lack;
+  }
+
+  #explainUnused(guarantee: GuaranteeName): string {
+    if (guarantee === 'told' && this.#adapter.tells !== undefined) return NO_KEYS;
+    return this.#findLack(guarantee) ?? UNUSED_REASONS[guarantee] ?? 'it applied to no run';
   }
 
   #findGap(guarantee: GuaranteeName): string | undefined {

@@ -18,9 +18,9 @@ const MAX_STACK_FRAMES = 20;
 /** @throws Error if the library has used real time, or may have failed only because the lab refused it something */
 export async function simulateOrReportGap(request: RunRequest): Promise<RunResult> {
   const result = await simulate(request);
-  const { realTimeUse, caughtRefusal } = result;
+  const { realTimeUse, caughtRefusal, wrongReply } = result;
   if (realTimeUse !== undefined) throw createNotTestedError(request.adapter.name, realTimeUse);
-  if (caughtRefusal === undefined) return result;
+  if (caughtRefusal === undefined || wrongReply !== undefined) return result;
   const failure = describeFailure(result);
   if (failure !== undefined) throw createInconclusiveError(request.adapter.name, caughtRefusal, failure);
   return result;
@@ -31,11 +31,20 @@ function describeFailure({ crash, history }: RunResult): string | undefined {
   return checkHistory(history).violations.find(({ verdict }) => verdict === 'inside')?.sentence;
 }
 
-/** @throws Error if a call of the adapter throws a programming error, or uses something that isn't simulated */
+/**
+ * @throws Error if a call of the adapter throws a programming error, uses something that isn't simulated, or gets a wrong
+ * reply from its Redis client
+ */
 export async function runOrReportCrash(request: RunRequest): Promise<History> {
-  const { history, crash } = await simulateOrReportGap(request);
+  const { history, crash, wrongReply } = await simulateOrReportGap(request);
+  if (wrongReply !== undefined) throw new Error(describeWrongReply(request, wrongReply));
   if (crash !== undefined) throw new Error(await describeCrash(request, crash));
   return history;
+}
+
+/** @param command the command that resolved although it was never sent */
+export function describeWrongReply({ adapter, seed }: RunRequest, command: string): string {
+  return `node-redis gave ${command} the reply to another command, without ever sending it (seed ${seed}). That is a bug in node-redis, not in ${adapter.name}, so the lab didn't check that run. It can still give two clients the lock in production. Version 5 does this after a connection is reset, so upgrade to version 6.`;
 }
 
 /** Repeats the run with full stack traces, and describes its crash. */
@@ -53,6 +62,6 @@ export async function describeCrash(request: RunRequest, crash: Crash): Promise<
 /** Returns a line to add to an error that the stand-in clients may have caused, or an empty string. */
 export function suggestRealClients(adapter: LabAdapter<BasicLock>, level: Level): string {
   return level === 'port' && 'client' in adapter
-    ? "\nAt the port level, the clients only imitate ioredis's common commands. If your lock needs a real client, pass the option level: 'socket'"
+    ? "\nAt the port level, the clients only imitate ioredis's common commands. If your lock needs a real client, install ioredis and pass the option level: 'socket'"
     : '';
 }

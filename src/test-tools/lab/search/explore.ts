@@ -8,7 +8,7 @@
 import { MS_PER_S, US_PER_MS } from '../../../base/clock/time-units.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { RealWorld } from '../../../base/world.ts';
-import { type BasicLock, defaultLevelOf, type LabAdapter, type Level } from '../adapter/adapter.ts';
+import type { BasicLock, LabAdapter, Level } from '../adapter/adapter.ts';
 import { checkHistory, type Verdict } from '../check/check-run.ts';
 import type { GuaranteeName } from '../check/guarantee/violation.ts';
 import type { History } from '../history/history.ts';
@@ -16,6 +16,7 @@ import { EnginePool } from '../instance/engine-pool.ts';
 import { type Late, type Plan, type PlanChanges, planOf } from '../run/plan.ts';
 import { directoryOf, type PackageOptions } from '../run/run.ts';
 import { runOrReportCrash } from './crash.ts';
+import { pickLevel } from './level.ts';
 import type { Replay } from './replay-token.ts';
 import { createRunRequest } from './search.ts';
 
@@ -26,7 +27,7 @@ export interface ExploreOptions {
   /**
    * How the network is simulated.
    *
-   * @defaultValue `'socket'` if the adapter uses node-redis or has `createsClients`, otherwise `'port'`
+   * @defaultValue `'port'`, unless your lock needs a real client: node-redis, `createsClients`, or more of ioredis than its common commands
    */
   readonly level?: Level;
   /**
@@ -159,10 +160,12 @@ class DelayExplorer {
   readonly #packageOptions: PackageOptions;
   readonly #world = new RealWorld();
   readonly #startedAtMs = this.#world.monotonicMs();
+  #level: Level | undefined;
   #runCount = 0;
 
   constructor(options: ExploreOptions) {
     this.#options = options;
+    this.#level = options.level;
     this.#plan = createExplorationPlan(options.plan);
     this.#delaysMs = options.delaysMs ?? defaultDelaysMs(this.#plan);
     this.#packageOptions = { compiled: new Map(), directory: directoryOf(options) };
@@ -202,8 +205,9 @@ class DelayExplorer {
   /** Runs the plan with these delayed messages, and returns the number of messages sent. */
   async #runWithDelays(late: readonly Late[], more: number): Promise<number> {
     const plan = { ...this.#plan, late };
-    const { adapter, level = defaultLevelOf(adapter) } = this.#options;
-    const replay: Replay = { library: adapter.name, level, seed: SEED, plan };
+    const { adapter } = this.#options;
+    this.#level ??= await pickLevel({ adapter, packages: this.#packageOptions }, plan.instances);
+    const replay: Replay = { library: adapter.name, level: this.#level, seed: SEED, plan };
     const request = createRunRequest(adapter, replay, this.#packageOptions);
     const history = await runOrReportCrash({ ...request, pool: this.#pool, messages: true });
     this.#runCount++;

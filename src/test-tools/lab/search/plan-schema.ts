@@ -140,11 +140,12 @@ export function readPlan(changes: unknown): CompletePlan {
     healMs,
     lateCalls,
     heldUntilReleased,
+    recoveredAtMs,
     topology = 'single',
     ...parts
   } = changes;
   if (!topologyField.accepts(topology)) throw new PlanError(`topology must be ${topologyField.expectation}`);
-  for (const [name, value] of Object.entries({ instances, clients, healMs }))
+  for (const [name, value] of Object.entries({ instances, clients, healMs, recoveredAtMs }))
     if (value !== undefined && !countField.accepts(value))
       throw new PlanError(`${name} must be ${countField.expectation}`);
   for (const [name, part] of Object.entries(parts)) checkSection(name, part);
@@ -160,6 +161,7 @@ export function readPlan(changes: unknown): CompletePlan {
   if (clients !== undefined) merged.clients = clients;
   if (healMs !== undefined) merged.healMs = healMs;
   if (lateCalls !== undefined) merged.lateCalls = lateCalls;
+  if (recoveredAtMs !== undefined) merged.recoveredAtMs = recoveredAtMs;
   if (heldUntilReleased !== undefined) merged.heldUntilReleased = heldUntilReleased;
   for (const [name, part] of Object.entries(parts))
     merged[name] = { ...(defaultPlan[name] as JsonObject), ...(part as JsonObject) };

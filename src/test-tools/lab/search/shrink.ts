@@ -58,7 +58,7 @@ const MIN_INSTANCES = 3;
 const WORKLOAD_DURATION_FIELDS = ['thinkMs', 'workMs', 'waitMs'] as const;
 
 const STRATEGIES: readonly ShrinkStrategy[] = [
-  withoutClockOffsets,
+  withoutClockErrors,
   fewerFaults,
   fewerDelayedMessages,
   fewerNodes,
@@ -112,9 +112,10 @@ export async function shrink(
   return { plan: smallest, runs, isSmallest: !hasMoved && mayGoOn() };
 }
 
-/** Comes first, because a report points out any offsets that remain, even if shrinking runs out of time. */
-function* withoutClockOffsets(plan: CompletePlan): Iterable<CompletePlan> {
+/** Comes first, because a report points out any offsets and drift that remain, even if shrinking runs out of time. */
+function* withoutClockErrors(plan: CompletePlan): Iterable<CompletePlan> {
   yield { ...plan, clocks: { ...plan.clocks, offsetMs: 0 } };
+  yield { ...plan, clocks: { ...plan.clocks, driftPpm: 0 } };
 }
 
 /**

@@ -10,11 +10,12 @@ import type { GuaranteeName } from '../check/guarantee/violation.ts';
 import { bySeverity } from '../check/severity.ts';
 import { formatDuration, formatInstant } from '../history/format-time.ts';
 import type { History } from '../history/history.ts';
-import { describeClockOffsets } from './clock-offsets.ts';
 import { describeCommandsBefore } from './commands.ts';
 import { clientOf } from './describe-event.ts';
 import { displayName } from './display-name.ts';
 import { formatSeconds, pictureEndUs } from './duration.ts';
+import { headlineOf } from './headline.ts';
+import { describeProvocations } from './provocation.ts';
 import { type ReplayCommand, replayCommand } from './replay-command.ts';
 import { explainViolation, stripControlCharacters } from './story.ts';
 
@@ -63,12 +64,41 @@ export interface TimelineOptions {
  * ```
  */
 export function writeTimeline(history: History, verdict: Verdict, options: TimelineOptions = {}): string {
+  return [
+    ...drawPicture(history, verdict, options),
+    ...listViolations(verdict),
+    ...explainCause(history, pickViolation(verdict, options), options),
+    '',
+  ].join('\n');
+}
+
+/** Reports one violation on about one screen: what happened, the diagram, its cause, and how to reproduce it. */
+export function writeFailure(history: History, verdict: Verdict, options: TimelineOptions): string {
+  const violation = pickViolation(verdict, options);
+  if (violation === undefined) return writeTimeline(history, verdict, options);
+  return [
+    stripControlCharacters(headlineOf(violation, history.events)),
+    ...drawPicture(history, verdict, options),
+    formatViolation(violation),
+    ...explainCause(history, violation, options),
+  ].join('\n');
+}
+
+function pickViolation(
+  { violations }: Verdict,
+  { guarantee }: TimelineOptions,
+): CheckedViolation | undefined {
+  return violations
+    .toSorted(bySeverity)
+    .find(({ promise }) => guarantee === undefined || promise === guarantee);
+}
+
+function drawPicture(history: History, verdict: Verdict, options: TimelineOptions): readonly string[] {
   const facts = buildRunFacts(history);
   const columnCount = Math.max(10, options.columns ?? COLUMNS);
   const endUs = pictureEndUs(history, verdict);
   const scale = new TimeScale(endUs, columnCount);
   const { header } = history;
-  const { replayCommand: say = replayCommand } = options;
   const rows = [
     ...header.clients.map((name) => formatRow(name, scale.drawRow(buildClientSpans(facts, verdict, name)))),
     ...header.instances.map((name) => formatRow(name, scale.drawRow(buildInstanceSpans(facts, name)))),
@@ -77,7 +107,6 @@ export function writeTimeline(history: History, verdict: Verdict, options: Timel
     'violation',
     scale.drawRow(verdict.violations.map((violation) => ({ ...spanOf(violation), fillCharacter: '!' }))),
   );
-  const offsets = verdict.violations.length > 0 ? describeClockOffsets(header) : undefined;
   const hidden = rows.length > MAX_ROWS ? [`… ${rows.length - MAX_ROWS} more rows`] : [];
   return [
     `${stripControlCharacters(header.library)}, seed ${header.seed}: ${formatSeconds(endUs)} of simulated time, ${formatDuration(Math.ceil(endUs / columnCount))} per column`,
@@ -85,12 +114,7 @@ export function writeTimeline(history: History, verdict: Verdict, options: Timel
     ...hidden,
     ...(verdict.violations.length > 0 ? [broken] : []),
     LEGEND,
-    ...listViolations(verdict),
-    ...(offsets === undefined ? [] : [stripControlCharacters(offsets)]),
-    ...listCommands(history, verdict, options.guarantee),
-    ...(header.replay === '' ? [] : [`To reproduce: ${stripControlCharacters(say(header.replay))}`]),
-    '',
-  ].join('\n');
+  ];
 }
 
 const LEGEND =
@@ -99,24 +123,30 @@ const LEGEND =
 
 function listViolations({ violations }: Verdict): readonly string[] {
   const mostSevere = violations.toSorted(bySeverity);
-  const lines = mostSevere
-    .slice(0, MAX_LISTED_VIOLATIONS)
-    .map((violation) => `! ${stripControlCharacters(explainViolation(violation))}`);
+  const lines = mostSevere.slice(0, MAX_LISTED_VIOLATIONS).map(formatViolation);
   return violations.length > MAX_LISTED_VIOLATIONS
     ? [...lines, `… ${violations.length - MAX_LISTED_VIOLATIONS} more`]
     : lines;
 }
 
-function listCommands(
+function formatViolation(violation: CheckedViolation): string {
+  return `! ${stripControlCharacters(explainViolation(violation))}`;
+}
+
+function explainCause(
   history: History,
-  { violations }: Verdict,
-  guarantee?: GuaranteeName,
+  violation: CheckedViolation | undefined,
+  { replayCommand: say = replayCommand }: TimelineOptions,
 ): readonly string[] {
-  const violation = violations
-    .toSorted(bySeverity)
-    .find(({ promise }) => guarantee === undefined || promise === guarantee);
-  if (violation === undefined) return [];
-  const lines = describeCommandsBefore(history, violation).map(stripControlCharacters);
+  const { replay } = history.header;
+  return [
+    ...(violation ? [...describeProvocations(history, violation), ...listCommands(history, violation)] : []),
+    ...(replay === '' ? [] : [`To reproduce: ${say(replay)}`]),
+  ].map(stripControlCharacters);
+}
+
+function listCommands(history: History, violation: CheckedViolation): readonly string[] {
+  const lines = describeCommandsBefore(history, violation);
   const heading = `Redis commands that led to the violation at ${formatInstant(violation.atUs)}:`;
   return lines.length === 0 ? [] : [heading, ...lines];
 }

@@ -6,7 +6,8 @@
  *
  * A lock with only a TTL tells its client nothing. Its work is assumed to end within the TTL, so its claim ends when its
  * key is due to expire. It only claims the lock after that by renewing a key that is no longer its own. If it is
- * granted without a key, its TTL counts from the grant, however long the call has waited.
+ * granted without a key, its TTL counts from the grant, however long the call has waited. It may delete its own key once
+ * the TTL is over on its own clock, which can be a little earlier than on the server's.
  *
  * If such a lock renews itself or aborts its signal, its work may take longer, so its claim outlasts its key. That only
  * holds until its process is paused: without a deadline to check, no lock can notice a pause in time.
@@ -56,6 +57,8 @@ interface MutableGrantedLock extends GrantedLock {
   stop: { readonly atUs: number; readonly reason: ClaimEndReason } | undefined;
   /** Whether the client is still in its critical section. */
   isWorking: boolean;
+  /** The latest successful call to acquire or extend the lock. */
+  confirmedRequest: EventOf<'acquire' | 'extend'>;
   /** The latest call to extend the lock, unless it has succeeded. */
   unconfirmedExtension: EventOf<'extend'> | undefined;
   /** When that call renewed another client's key. This only becomes a claim if the call succeeds. */
@@ -99,6 +102,7 @@ export class ClaimTracker {
       hasEnded: false,
       stop: undefined,
       isWorking: true,
+      confirmedRequest: acquireEvent,
       unconfirmedExtension: undefined,
       foreignRenewalAtUs: undefined,
     };
@@ -116,6 +120,7 @@ export class ClaimTracker {
   extend(request: EventOf<'extend'>, { at, untilUs }: EventOf<'granted'>): void {
     const hold = this.#holds.get(`${request.client}/${request.lock}`);
     if (hold === undefined || hold.hasEnded) return;
+    hold.confirmedRequest = request;
     hold.unconfirmedExtension = undefined;
     if (untilUs !== undefined) renewClaim(hold, { requestedAtUs: request.at, fromUs: at, untilUs });
     if (!hold.grantEvent.isTtlOnly) return;
@@ -131,6 +136,12 @@ export class ClaimTracker {
     const hold = this.#holds.get(name);
     if (hold?.grantEvent.isTtlOnly !== true || hold.hasEnded) return;
     moveDeadline(hold, at, this.#findKeyExpiryUs(hold.acquireEvent) ?? hold.deadlineUs);
+  }
+
+  /** Records that a lock with only a TTL has deleted its own key. That ends its claim if its TTL is over. */
+  onKeyGivenUp(name: string, at: number): void {
+    const hold = this.#holds.get(name);
+    if (hold !== undefined && at >= earliestExpiryUs(hold.confirmedRequest)) moveDeadline(hold, at, at);
   }
 
   /**
