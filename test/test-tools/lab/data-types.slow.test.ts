@@ -165,9 +165,7 @@ describe('a semaphore in a sorted set', () => {
   it('passes with deadlines as scores, and skips the guarantees of a mutex', async () => {
     const { errors, skipped } = await runSuite(semaphoreInSortedSet(), { seeds: SEEDS });
     expect(errors).toEqual({});
-    expect([skipped.exclusion, skipped.linearizable]).toEqual(
-      Array(2).fill(expect.stringContaining('mutex')),
-    );
+    expect([skipped.exclusion, skipped.linearizable]).toEqual(Array(2).fill('not for this kind of lock'));
     expect(skipped).not.toHaveProperty('permits');
   });
 

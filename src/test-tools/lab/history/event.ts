@@ -209,7 +209,7 @@ export type InstanceEvent =
     })
   | (KeyFields & {
       readonly kind: 'key-released' | 'key-expired' | 'key-evicted';
-      /** Set if a lock with only a TTL has deleted its own key while its client was still working. */
+      /** Set if a lock with only a TTL has deleted its own key before its client released it. */
       readonly isGivenUp?: boolean;
     })
   | (InstanceFields & { readonly kind: 'crash' })

@@ -48,7 +48,7 @@ export class Recorder {
   readonly #randomIds: { readonly id: string; readonly client: string }[] = [];
   /** The number of each client's latest `acquire` call. */
   readonly #latestCallByClient = new Map<string, number>();
-  readonly #ttlOnlyLocksInUse = new Set<string>();
+  readonly #unreleasedTtlOnlyLocks = new Set<string>();
   #renamedValueCount = 0;
   /**
    * Maps provisional owner names such as `c1/~4`, used while it was unknown which call generated a lock value, to final
@@ -90,14 +90,14 @@ export class Recorder {
     event.client = client;
     this.write(event as NewEvent);
     if (newEvent.kind === 'acquire') this.#latestCallByClient.set(client, newEvent.op);
-    else if (newEvent.kind === 'leave') this.#ttlOnlyLocksInUse.delete(`${client}/${newEvent.lock}`);
+    else if (newEvent.kind === 'release') this.#unreleasedTtlOnlyLocks.delete(`${client}/${newEvent.lock}`);
     else if (newEvent.kind === 'granted' && newEvent.isTtlOnly)
-      this.#ttlOnlyLocksInUse.add(`${client}/${newEvent.op}`);
+      this.#unreleasedTtlOnlyLocks.add(`${client}/${newEvent.op}`);
   }
 
-  /** Whether `sender` is the process that is still working under this lock, and the lock has only a TTL. */
-  isWorkingUnder(owner: string, sender: SendingCall): boolean {
-    return this.#ttlOnlyLocksInUse.has(owner) && owner.startsWith(`${sender.client}/`);
+  /** Whether a deletion by `sender` comes from the process that holds this lock, which has only a TTL and is unreleased. */
+  isGivingUp(owner: string, sender: SendingCall): boolean {
+    return this.#unreleasedTtlOnlyLocks.has(owner) && owner.startsWith(`${sender.client}/`);
   }
 
   nextMessageNumber(): number {

@@ -30,7 +30,7 @@ const ACTIONS: { readonly [Kind in EventKind]?: (event: EventOf<Kind>) => Action
   isolated: () => 'cut % off from the replicas',
   partition: ({ way }) => (way === 'from' ? 'held back the replies to %' : 'cut % off from a server'),
   delay: ({ byUs }) => (byUs > 0 ? 'delayed messages of %' : undefined),
-  reset: () => 'reset a connection of % (which loses any reply on its way)',
+  reset: () => 'reset the connection of %, losing any reply on its way',
   unsubscribe: () => 'dropped the subscriptions of %',
 };
 
