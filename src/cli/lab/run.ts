@@ -5,6 +5,7 @@ import { renderReport } from '../../test-tools/lab/picture/page.ts';
 import { reportJunit } from '../../test-tools/lab/report/junit.ts';
 import { matrixHtml } from '../../test-tools/lab/report/matrix-html.ts';
 import { type LibraryTally, type PromiseTally, reportJson } from '../../test-tools/lab/report/tally.ts';
+import type { UncheckedGuarantees } from '../../test-tools/lab/search/coverage.ts';
 import type { SearchResult } from '../../test-tools/lab/search/search.ts';
 import { FailureReporter } from '../../test-tools/lab/story/failure-reporter.ts';
 import type { SearchFlags } from './option.ts';
@@ -14,6 +15,13 @@ import { writeReport } from './write-report.ts';
 export interface RunFlags extends SearchFlags {
   readonly library: string;
 }
+
+/** Replaces the advice that a search gives to authors of adapters. */
+const FLAG_HINTS: UncheckedGuarantees = {
+  told: "the library doesn't promise how soon it reports an expired lock",
+  bypass: 'only lockSafetySuite can set a limit on overtaking',
+  failover: 'to test failovers, pass --topology sentinel',
+};
 
 /** Exits with code 1 if a guarantee was violated although all declared assumptions held. */
 export async function labRun(flags: RunFlags): Promise<void> {
@@ -40,7 +48,9 @@ function formatSummary(
     head,
     ...promises
       .filter(({ promise }) => !inapplicable.includes(promise))
-      .map((promise) => formatGuaranteeLine(promise, tally, unchecked?.[promise.promise])),
+      .map((promise) =>
+        formatGuaranteeLine(promise, tally, FLAG_HINTS[promise.promise] ?? unchecked?.[promise.promise]),
+      ),
     ...(inapplicable.length > 0 ? [`Not for this kind of lock: ${inapplicable.join(', ')}`] : []),
   ].join('\n');
 }

@@ -90,11 +90,14 @@ describe('the report', () => {
     ['release the same lock twice', { workload: { releasesTwice: 1 } }],
     ['skip a release', { workload: { abandons: 1, rounds: 1 } }],
     ['work for longer than the TTL', { workload: { workMs: 9_000, ttlMs: 5, thinkMs: 0 } }],
+    ['ran 3 callers in each process', { workload: { callers: 3 } }],
+    ['dropped packets', { network: { ...planOf().network, lossShare: 0.01 } }],
     ['let the clocks drift', { clocks: { driftPpm: 5_000, offsetMs: 0 } }],
     ['paused client 2', { faults: [{ kind: 'pause', node: 'c2', atMs: 0, forMs: 1 }] }],
     ['loses any reply', { faults: [{ kind: 'reset', client: 'c1', instance: 'i1', atMs: 0 }] }],
   ])('says what the lab did before a violation: %s', async (text, changes) => {
-    const history = await run({ seed: 1, plan: planOf({ instances: 1, ...changes }), adapter: plainLock() });
+    const plan = planOf({ instances: 1, ...changes });
+    const history = await repeat(plainLock(), { library: 'plain-lock', level: 'port', seed: 1, plan });
     const atUs = history.events.at(-1)!.at;
     const violation = {
       promise: 'clean',
@@ -128,7 +131,7 @@ describe('the report', () => {
     expect(printed.split('\n').slice(1, -1)).toEqual([
       'Not for this kind of lock: readers-writers, permits, told, tokens, lost-update, once-per-period, one-adopter',
       'Not checked:',
-      expect.stringMatching(/^ {2}bypass: .*guarantees: \{ bypass: 20 \}/),
+      expect.stringMatching(/^ {2}bypass: .*space.guarantees to \{ bypass: 20 \}/),
       expect.stringMatching(/^ {2}failover: .*'sentinel'/),
     ]);
     const head = `${HEAD} exports.token = () => 1; exports.signal = () => new AbortController().signal;`;
@@ -319,6 +322,26 @@ describe('a lock that deletes its own key', () => {
     expect((await check({ acquire, release, ...parts }, { seeds: 6 })).errors).toHaveProperty('deadline');
   });
 });
+
+it.each([
+  [0, 'kept'],
+  [3, 'inside'],
+])(
+  "a waiter that removes a holder's key %d ms before its TTL is over gets the verdict %s",
+  async (earlyMs, status) => {
+    const script = `if redis.call('PTTL', KEYS[1]) > ${earlyMs} then return 0 end redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2]) return 1`;
+    const acquire = `while (!(await redis.eval("${script}", 1, key, value, ttlMs))); return lock;`;
+    using installed = installLock({ name: '', acquire });
+    const plan = planOf({ instances: 1, workload: { ttlMs: 50, rounds: 5, abandons: 1 } });
+    const history = await run({
+      seed: 1,
+      plan,
+      adapter: installed.adapter,
+      packages: { directory: installed.directory },
+    });
+    expect(checkHistory(history).status).toBe(status);
+  },
+);
 
 describe('a lock that hands its key to a waiter', () => {
   /** The release writes the waiter's value, with a suffix, for the waiter to find. `guard` protects the key of another holder. */

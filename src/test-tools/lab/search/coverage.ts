@@ -27,8 +27,9 @@ const UNUSED_REASONS: UncheckedGuarantees = {
   told: 'to check how soon the signal aborts after the lock expires, set a limit with `tells` in the adapter',
   tokens: NO_TOKENS,
   'lost-update': NO_TOKENS,
-  bypass: 'if waiters should be served in order, limit how many may overtake with guarantees: { bypass: 20 }',
-  failover: "if your Redis has replicas, test failovers with the topology 'sentinel' or 'cluster'",
+  bypass:
+    'if waiters should be served in order, set space.guarantees to { bypass: 20 }, or another limit on overtaking',
+  failover: "if your Redis has replicas, set space.topologies to ['sentinel'] or ['cluster']",
   'once-per-period': 'no periodic job ran',
   'one-adopter': 'no lock was transferred',
   deadline: NO_KEYS,

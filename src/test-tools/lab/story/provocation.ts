@@ -2,9 +2,12 @@
  * Says what the lab did before a violation that a normal caller or a healthy system wouldn't. Shrinking removes whatever
  * a violation doesn't need, so in a shrunk run, these are its preconditions.
  */
+import { tryOrUndefined } from '../../../base/error.ts';
 import type { Violation } from '../check/guarantee/violation.ts';
 import type { EventKind, EventOf, LabEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
+import type { CompletePlan } from '../run/plan.ts';
+import { readToken } from '../search/replay-token.ts';
 import { describeClockOffsets } from './clock-offsets.ts';
 import { displayName } from './display-name.ts';
 
@@ -51,6 +54,8 @@ export function describeProvocations({ header, events }: History, { atUs }: Viol
   const actions = [...machinesByAction].map(([action, machines]) =>
     action.replace('%', () => LIST_FORMAT.format([...machines].sort().map(displayName))),
   );
+  const plan = tryOrUndefined(() => readToken(header.replay))?.plan;
+  if (plan !== undefined) actions.unshift(...listUnrecordedActions(plan));
   return [
     actions.length > 0 ? `Before that, the lab ${actions.join('; ')}.` : undefined,
     machinesByAction.has(SECOND_RELEASE)
@@ -58,6 +63,18 @@ export function describeProvocations({ header, events }: History, { atUs }: Viol
       : undefined,
     describeClockOffsets(header),
   ].filter((line) => line !== undefined);
+}
+
+/** Lists the parts of a plan that leave no event in the history. */
+function listUnrecordedActions({ workload, network, faults }: CompletePlan): readonly string[] {
+  return [
+    workload.leads > 0 && 'held elections with `elect`',
+    workload.schedules > 0 && 'ran jobs with `runOnce`',
+    workload.transfers > 0 && 'transferred locks, and delivered their tickets repeatedly',
+    workload.joins > 0 && 'locked two resources at once',
+    workload.callers > 1 && `ran ${workload.callers} callers in each process`,
+    (network.lossShare > 0 || faults.some(({ kind }) => kind === 'loss')) && 'dropped packets',
+  ].filter((action) => action !== false);
 }
 
 function machineOf(event: LabEvent): string {

@@ -69,6 +69,11 @@ interface MutableGrantedLock extends GrantedLock {
 const MIN_CLAIM_US = 1;
 /** The part of its TTL that a key is sure to last. The rest allows for clock drift. */
 const SAFE_TTL_FRACTION = 0.9;
+/**
+ * Redis keeps a key throughout the millisecond in which it expires, but a script that compares a stored deadline with
+ * `TIME` may already remove it. The excess allows for clock drift.
+ */
+const LAST_MILLISECOND_US = 1_100;
 
 /** Returns when the keys of an `acquire` call are due to expire, or undefined if it has none. */
 type FindKeyExpiry = (acquireEvent: EventOf<'acquire'>) => number | undefined;
@@ -138,10 +143,12 @@ export class ClaimTracker {
     moveDeadline(hold, at, this.#findKeyExpiryUs(hold.acquireEvent) ?? hold.deadlineUs);
   }
 
-  /** Records that a lock with only a TTL has deleted its own key. That ends its claim if its TTL is over. */
-  onKeyGivenUp(name: string, at: number): void {
+  /** Ends the claim of a lock with only a TTL, if that was over when its key was deleted: by its own clock, or the server's. */
+  onKeyDeleted(name: string, { at, isGivenUp }: EventOf<'key-released'>): void {
     const hold = this.#holds.get(name);
-    if (hold !== undefined && at >= earliestExpiryUs(hold.confirmedRequest)) moveDeadline(hold, at, at);
+    if (hold?.grantEvent.isTtlOnly !== true || hold.hasEnded) return;
+    const isOverForHolder = isGivenUp === true && at >= earliestExpiryUs(hold.confirmedRequest);
+    if (isOverForHolder || at >= hold.deadlineUs - LAST_MILLISECOND_US) moveDeadline(hold, at, at);
   }
 
   /**
