@@ -14,6 +14,7 @@ import {
   repeat,
   run,
   search,
+  tidelockAdapter,
   writeToken,
 } from '../../../src/lab.ts';
 import { FailureReporter } from '../../../src/test-tools/lab/story/failure-reporter.ts';
@@ -263,6 +264,16 @@ describe('a member that the default workload ignores', () => {
   it("passes a correct election, although its leader doesn't exclude the holders of the lock", async () => {
     expect((await check({ head: election(true) }, { seeds: 6 }, { readLock })).errors).toEqual({});
   });
+
+  it.each([{ kind: { permits: 2 } }, { sharing: true }])(
+    "passes tidelock's own lock with %j",
+    async (options) => {
+      const space = { instances: [3], rounds: 4 };
+      expect(
+        (await runSuite(tidelockAdapter(options), { seeds: 5, lateCalls: false, space })).errors,
+      ).toEqual({});
+    },
+  );
 
   it('warns if nobody is ever elected', async () => {
     const { warnings } = await check({ head: `${HEAD} exports.elect = () => async () => {};` }, { seeds: 1 });

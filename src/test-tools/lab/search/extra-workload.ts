@@ -45,7 +45,8 @@ const EXTRA_WORKLOADS: readonly ExtraWorkload[] = [
     changes: { joins: 0.5, resources: 3 },
     isOfferedBy: (_, { takesSeveral }) => takesSeveral === true,
   },
-  { member: 'holder', changes: { callers: 3 }, isOfferedBy: ({ holder }) => holder !== undefined },
+  // `holder` can't identify the lock of a `using` callback.
+  { member: 'holder', changes: { callers: 3, uses: 0 }, isOfferedBy: ({ holder }) => holder !== undefined },
 ];
 
 /**
