@@ -95,7 +95,7 @@ describe('the report', () => {
     ['dropped packets', { network: { ...planOf().network, lossShare: 0.01 } }],
     ['let the clocks drift', { clocks: { driftPpm: 5_000, offsetMs: 0 } }],
     ['paused client 2', { faults: [{ kind: 'pause', node: 'c2', atMs: 0, forMs: 1 }] }],
-    ['loses any reply', { faults: [{ kind: 'reset', client: 'c1', instance: 'i1', atMs: 0 }] }],
+    ['losing any reply', { faults: [{ kind: 'reset', client: 'c1', instance: 'i1', atMs: 0 }] }],
   ])('says what the lab did before a violation: %s', async (text, changes) => {
     const plan = planOf({ instances: 1, ...changes });
     const history = await repeat(plainLock(), { library: 'plain-lock', level: 'port', seed: 1, plan });
