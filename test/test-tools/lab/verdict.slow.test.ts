@@ -8,7 +8,6 @@ import {
   type ClientAdapter,
   checkHistory,
   type GuaranteeViolation,
-  type PlanChanges,
   planOf,
   readToken,
   repeat,
@@ -17,6 +16,7 @@ import {
   tidelockAdapter,
   writeToken,
 } from '../../../src/lab.ts';
+import type { PlanChanges } from '../../../src/test-tools/lab/run/plan.ts';
 import { FailureReporter } from '../../../src/test-tools/lab/story/failure-reporter.ts';
 import { writeTimeline } from '../../../src/test-tools/lab/story/text-timeline.ts';
 import {
@@ -65,7 +65,7 @@ describe('the report', () => {
       /^Client \d and client \d both hold the lock.*\nmy-lock, seed (.*\n)+! .*\nBefore that, the lab .*paused client.*\nRedis commands.*\n( +\d.*\n)+To reproduce: .*$/,
     );
     for (const { message } of [errors.deadline!, errors.linearizable!])
-      expect(message).toMatch(/^.* The run that is shown for `exclusion` also violates .*$/);
+      expect(message).toMatch(/^.*\nThe run that is shown for `exclusion` also violates .*$/);
   });
 
   it('shows a second bug in full', async () => {

@@ -33,7 +33,7 @@ const LOCK_LIBRARY_COMMANDS = [
   ...['incr', 'zadd', 'zrem', 'zcard', 'zrank', 'zrange', 'zremrangebyscore', 'publish'],
 ];
 
-/** The methods of ioredis, without their variants such as `getBuffer` and `scanStream`. Most need the `socket` level. */
+/** The methods of ioredis, without their variants for Buffers and streams. Most need the `socket` level. */
 const IOREDIS_METHODS = new Set([
   ...commandTable.declaredNames,
   'pipeline',

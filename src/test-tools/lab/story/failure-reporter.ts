@@ -1,6 +1,6 @@
 /** Reports each bug once. One run usually violates several guarantees, and the later ones refer to the first. */
 import type { Finding } from '../search/search.ts';
-import { headlineOf } from './headline.ts';
+import { replaceIdsWithNames } from './display-name.ts';
 import { type ReplayCommand, replayCommand } from './replay-command.ts';
 import { stripControlCharacters } from './story.ts';
 import { writeFailure } from './text-timeline.ts';
@@ -15,7 +15,7 @@ export class FailureReporter {
     this.#replayCommand = command;
   }
 
-  /** Returns the whole report, or one line if a run that was shown earlier has such a violation too. */
+  /** Returns the whole report, or two lines if a run that was shown earlier has such a violation too. */
   report(failure: Failure): string {
     const { history, judged, promise: guarantee, verdict: label } = failure;
     for (const earlier of this.#shown) {
@@ -25,8 +25,8 @@ export class FailureReporter {
         ({ promise, verdict }) => promise === guarantee && verdict === label,
       );
       if (violation === undefined) continue;
-      const headline = stripControlCharacters(headlineOf(violation, earlier.history.events));
-      return `${headline} The run that is shown for \`${earlier.promise}\` also violates \`${guarantee}\`, so fix that first.`;
+      const sentence = stripControlCharacters(replaceIdsWithNames(violation.sentence, violation.resource));
+      return `${sentence}\nThe run that is shown for \`${earlier.promise}\` also violates \`${guarantee}\`, so fix that first.`;
     }
     this.#shown.push(failure);
     return writeFailure(history, judged, { replayCommand: this.#replayCommand, guarantee });
