@@ -332,6 +332,21 @@ describe('a lock that deletes its own key', () => {
     const acquire = `if (!(await ${SET})) return null; ${giveUp(afterMs)} return lock;`;
     expect((await check({ acquire, release, ...parts }, { seeds: 6 })).errors).toHaveProperty('deadline');
   });
+
+  it.each([
+    ['fails if it counts the time that it has waited for the lock', giveUp('ttlMs'), '', true],
+    ['passes if it counts from its last attempt', '', `clearTimeout(lock.timer); ${giveUp('ttlMs')}`, false],
+  ])('%s', async (_, atStart, atAttempt, isBug) => {
+    const acquire = `${atStart}
+      for (let count = 0; count < 8 && !lock.isOver; count++) {
+        ${atAttempt}
+        if ((await ${SET}.catch(() => null)) && !lock.isOver) return lock;
+        await sleep(ttlMs / 10);
+      }
+      clearTimeout(lock.timer);`;
+    const { errors } = await check({ acquire, release, extend: '' }, { seeds: 10, longOutages: false });
+    expect('deadline' in errors).toBe(isBug);
+  });
 });
 
 it.each([

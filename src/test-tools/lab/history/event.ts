@@ -209,8 +209,8 @@ export type InstanceEvent =
     })
   | (KeyFields & {
       readonly kind: 'key-released' | 'key-expired' | 'key-evicted';
-      /** Set if a lock with only a TTL has deleted its own key before its client released it. */
-      readonly isGivenUp?: boolean;
+      /** Set if a lock with only a TTL has deleted its own key before its release: the earliest start of that TTL. */
+      readonly ownTtlStartUs?: number;
     })
   | (InstanceFields & { readonly kind: 'crash' })
   | (InstanceFields & { readonly kind: 'slow'; readonly forUs: number })

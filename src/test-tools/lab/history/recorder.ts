@@ -4,6 +4,7 @@
  */
 
 import type { Timeline } from '../world/timeline.ts';
+import { AcquireCalls } from './acquire-calls.ts';
 import type { LabEvent, RunHeader } from './event.ts';
 import type { History } from './history.ts';
 
@@ -36,6 +37,7 @@ const MAX_EVENTS = 1_000_000;
 const MIN_RANDOM_ID_LENGTH = 8;
 
 export class Recorder {
+  readonly acquireCalls = new AcquireCalls();
   readonly #timeline: Timeline;
   readonly #events: LabEvent[] = [];
   readonly #ownerByValue = new Map<string, string>();
@@ -46,9 +48,6 @@ export class Recorder {
   readonly #callsWithRandomValue = new Set<string>();
   /** The random values that are long enough to be recognised inside another value, the oldest first. */
   readonly #randomIds: { readonly id: string; readonly client: string }[] = [];
-  /** The number of each client's latest `acquire` call. */
-  readonly #latestCallByClient = new Map<string, number>();
-  readonly #unreleasedTtlOnlyLocks = new Set<string>();
   #renamedValueCount = 0;
   /**
    * Maps provisional owner names such as `c1/~4`, used while it was unknown which call generated a lock value, to final
@@ -89,15 +88,7 @@ export class Recorder {
     const event = newEvent as { client?: string };
     event.client = client;
     this.write(event as NewEvent);
-    if (newEvent.kind === 'acquire') this.#latestCallByClient.set(client, newEvent.op);
-    else if (newEvent.kind === 'release') this.#unreleasedTtlOnlyLocks.delete(`${client}/${newEvent.lock}`);
-    else if (newEvent.kind === 'granted' && newEvent.isTtlOnly)
-      this.#unreleasedTtlOnlyLocks.add(`${client}/${newEvent.op}`);
-  }
-
-  /** Whether a deletion by `sender` comes from the process that holds this lock, which has only a TTL and is unreleased. */
-  isGivingUp(owner: string, sender: SendingCall): boolean {
-    return this.#unreleasedTtlOnlyLocks.has(owner) && owner.startsWith(`${sender.client}/`);
+    this.acquireCalls.onClientEvent(client, event as LabEvent);
   }
 
   nextMessageNumber(): number {
@@ -160,9 +151,7 @@ export class Recorder {
     const origin = this.#randomIds.findLast(({ id }) => value.includes(id));
     if (origin === undefined || origin.client === sender.client) return undefined;
     const { id, client } = origin;
-    return this.#reusableValues.has(id)
-      ? `${client}/${this.#latestCallByClient.get(client) ?? 0}`
-      : this.#ownerByValue.get(id);
+    return this.#reusableValues.has(id) ? this.acquireCalls.latestOf(client) : this.#ownerByValue.get(id);
   }
 
   /** Returns the name of a call, or a new provisional name if the call is unknown. */

@@ -144,10 +144,14 @@ export class ClaimTracker {
   }
 
   /** Ends the claim of a lock with only a TTL, if that was over when its key was deleted: by its own clock, or the server's. */
-  onKeyDeleted(name: string, { at, isGivenUp }: EventOf<'key-released'>): void {
+  onKeyDeleted(
+    name: string,
+    { at, ownTtlStartUs = Number.POSITIVE_INFINITY }: EventOf<'key-released'>,
+  ): void {
     const hold = this.#holds.get(name);
     if (hold?.grantEvent.isTtlOnly !== true || hold.hasEnded) return;
-    const isOverForHolder = isGivenUp === true && at >= earliestExpiryUs(hold.confirmedRequest);
+    const request = hold.confirmedRequest;
+    const isOverForHolder = at >= earliestExpiryUs({ ...request, at: Math.max(request.at, ownTtlStartUs) });
     if (isOverForHolder || at >= hold.deadlineUs - LAST_MILLISECOND_US) moveDeadline(hold, at, at);
   }
 
