@@ -407,6 +407,32 @@ describe('a lock that hands its key to a waiter', () => {
   });
 });
 
+describe("a lock whose own value contains another process's ID", () => {
+  const readLock = (key: string, holder: string) =>
+    key.startsWith('lock:') ? { resource: key.slice(5), holder } : undefined;
+  const sharing = (id: string) => `await redis.set('epoch', ${id}, 'NX');
+    lock.value = (await redis.get('epoch')) + Math.random();
+    return (await redis.set(key, lock.value, 'PX', ttlMs, 'NX')) && lock;`;
+
+  it.each<[string, Parts]>([
+    ['a shared ID from start-up', { head: `${HEAD} const id = randomUUID();`, acquire: sharing('id') }],
+    ['a shared ID from the first call', { acquire: sharing('value') }],
+    [
+      'the value of the lock that it has adopted',
+      {
+        head: `${HEAD} exports.transfer = async (lock) => JSON.stringify(lock);
+          exports.adopt = async (ticket, { ttlMs }) => {
+            const { key, value } = JSON.parse(ticket);
+            const script = IF_OURS + "('SET', KEYS[1], ARGV[1] .. '+', 'PX', ARGV[2])";
+            return (await redis.eval(script, 1, key, value, ttlMs)) && { key, value: value + '+' };
+          };`,
+      },
+    ],
+  ])('passes with %s', async (_, parts) => {
+    expect((await check(parts, { seeds: 10, longOutages: false }, { readLock })).errors).toEqual({});
+  });
+});
+
 describe('a lock that duplicates its connection', () => {
   async function listLeaks(parts: Parts, faults: PlanChanges['faults'] = []) {
     using installed = installLock({ ...parts, name: '' });

@@ -12,9 +12,11 @@ export class AcquireCalls {
   readonly #pending = new Map<string, AcquireCall>();
   readonly #unreleasedTtlOnly = new Map<string, AcquireCall>();
   readonly #latestByClient = new Map<string, string>();
+  #firstGrantAtUs = Number.POSITIVE_INFINITY;
 
   onClientEvent(client: string, event: LabEvent): void {
     if (event.kind === 'release') this.#unreleasedTtlOnly.delete(`${client}/${event.lock}`);
+    if (event.kind === 'granted') this.#firstGrantAtUs = Math.min(this.#firstGrantAtUs, event.at);
     if (!('op' in event) || event.kind === 'abort') return;
     const name = `${client}/${event.op}`;
     const call = this.#pending.get(name);
@@ -30,6 +32,18 @@ export class AcquireCalls {
   onCommand(name: string, atUs: number, isTaken: (resource: string, call: string) => boolean): void {
     const call = this.#pending.get(name);
     if (call?.resources.some((resource) => isTaken(resource, name))) call.waitedUntilUs = atUs;
+  }
+
+  isPending(name: string): boolean {
+    return this.#pending.has(name);
+  }
+
+  /** Whether a pending call has found the lock taken, or may be queued behind the waiters of an earlier holder. */
+  mayBeWaiting(name: string): boolean {
+    const call = this.#pending.get(name);
+    return (
+      call !== undefined && (call.waitedUntilUs !== undefined || call.startedAtUs > this.#firstGrantAtUs)
+    );
   }
 
   latestOf(client: string): string | undefined {

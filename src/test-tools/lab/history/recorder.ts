@@ -146,12 +146,21 @@ export class Recorder {
   /**
    * Returns the call of another process for which `sender` writes a value, as when a release hands the lock to a waiter.
    * The newest random ID in the value shows whose it is. If a process reuses its ID, that is its latest call.
+   *
+   * A sender that is acquiring writes for itself, unless the ID is that of one waiting call. It has then only borrowed the
+   * ID, as with an epoch that all processes share, so that identifies nobody from then on.
    */
   #findWaiter(value: string, sender: SendingCall): string | undefined {
     const origin = this.#randomIds.findLast(({ id }) => value.includes(id));
     if (origin === undefined || origin.client === sender.client) return undefined;
     const { id, client } = origin;
-    return this.#reusableValues.has(id) ? this.acquireCalls.latestOf(client) : this.#ownerByValue.get(id);
+    const { acquireCalls } = this;
+    const owner = this.#reusableValues.has(id) ? undefined : this.#ownerByValue.get(id);
+    if (!acquireCalls.isPending(`${sender.client}/${sender.op}`))
+      return owner ?? acquireCalls.latestOf(client);
+    if (owner !== undefined && acquireCalls.mayBeWaiting(owner)) return owner;
+    this.#randomIds.splice(this.#randomIds.indexOf(origin), 1);
+    return undefined;
   }
 
   /** Returns the name of a call, or a new provisional name if the call is unknown. */
