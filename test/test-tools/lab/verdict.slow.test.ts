@@ -162,6 +162,11 @@ describe('an ioredis lock without a level', () => {
     expect([errors, warnings]).toEqual([{}, [expect.stringContaining('has only a TTL')]]);
   });
 
+  it('passes in a cluster, which needs real clients', async () => {
+    const space = { instances: [1], topologies: ['cluster'], faults: [], rounds: 2 } as const;
+    expect((await check({}, { ...QUICK, space })).errors).toEqual({});
+  });
+
   it('moves to real clients if it only needs them after a fault', async () => {
     const acquire = `return (await ${SET}.catch(() => redis.lpush('errors', key).then(() => null))) && lock;`;
     const { errors, warnings } = await check({ acquire }, { seeds: 1 });

@@ -27,7 +27,7 @@ export interface ExploreOptions {
   /**
    * How the network is simulated.
    *
-   * @defaultValue `'port'`, unless your lock needs a real client: node-redis, `createsClients`, or more of ioredis than its common commands
+   * @defaultValue `'port'`, unless your lock needs a real client: node-redis, `createsClients`, a cluster, or more of ioredis than its common commands
    */
   readonly level?: Level;
   /**
@@ -206,7 +206,9 @@ class DelayExplorer {
   async #runWithDelays(late: readonly Late[], more: number): Promise<number> {
     const plan = { ...this.#plan, late };
     const { adapter } = this.#options;
-    this.#level ??= await pickLevel({ adapter, packages: this.#packageOptions }, plan.instances);
+    this.#level ??= await pickLevel({ adapter, packages: this.#packageOptions }, plan.instances, [
+      plan.topology,
+    ]);
     const replay: Replay = { library: adapter.name, level: this.#level, seed: SEED, plan };
     const request = createRunRequest(adapter, replay, this.#packageOptions);
     const history = await runOrReportCrash({ ...request, pool: this.#pool, messages: true });

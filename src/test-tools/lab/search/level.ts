@@ -5,6 +5,7 @@
 import { tryOrUndefined } from '../../../base/error.ts';
 import { Project } from '../../simulation/project.ts';
 import { defaultLevelOf, type Level } from '../adapter/adapter.ts';
+import type { Topology } from '../instance/deployment.ts';
 import { planOf } from '../run/plan.ts';
 import { directoryOf, simulate } from '../run/run.ts';
 import { type LockSetup, MIN_WAIT_MS } from './renewal-probe.ts';
@@ -12,8 +13,12 @@ import { type LockSetup, MIN_WAIT_MS } from './renewal-probe.ts';
 type Subject = Omit<LockSetup, 'level'>;
 
 /** Tries the lock on the stand-in clients, without faults, and holds it for long enough to run its heartbeat. */
-export async function pickLevel({ adapter, packages }: Subject, instances: number): Promise<Level> {
-  const level = defaultLevelOf(adapter);
+export async function pickLevel(
+  { adapter, packages }: Subject,
+  instances: number,
+  topologies: readonly (Topology | undefined)[],
+): Promise<Level> {
+  const level = topologies.includes('cluster') ? 'socket' : defaultLevelOf(adapter);
   if (level === 'socket' || !canUseRealClients({ adapter, packages })) return level;
   const workload = { rounds: 4, workMs: MIN_WAIT_MS, extends: 0.5, uses: 0.5 };
   const plan = planOf({ instances, clients: 2, workload });
