@@ -1,6 +1,7 @@
 /** Reads what `explore` needs from its surroundings: the replay code, the test's clock and timeout, and the CI system. */
 import { relative, sep } from 'node:path';
 import { realDateNow } from '../../base/event-loop.ts';
+import { Patches } from '../intercept/base/patches.ts';
 import { parseFrames } from '../simulation/stack-frame.ts';
 import { isUserFrame } from './runtime/call-site.ts';
 
@@ -38,39 +39,99 @@ export function isPinnedTime(testClockMs: number): boolean {
   return Math.abs(testClockMs - realDateNow()) > MAX_FAKE_CLOCK_LAG_MS;
 }
 
-interface RunningTest {
+/** A test as Vitest or Jest describes it. */
+interface RunnerTest {
   readonly timeout?: number;
+  readonly concurrent?: boolean;
+  // Jest's fields.
   readonly startedAt?: number | null;
-  readonly result?: { readonly startTime?: number };
+  readonly errors?: unknown[];
+  // Vitest's fields.
+  readonly type?: string;
+  readonly result?: {
+    readonly startTime?: number;
+    readonly retryCount?: number;
+    readonly repeatCount?: number;
+    readonly hooks?: Readonly<Record<string, string>>;
+  };
+  readonly context?: {
+    readonly signal?: AbortSignal;
+    onTestFinished?(handler: () => Promise<void>, timeoutMs: number): void;
+  };
 }
 
 /** The parts of the global state of Vitest and of Jest that contain timeouts. */
 interface RunnerState {
-  readonly current?: RunningTest;
+  readonly current?: RunnerTest;
   readonly config?: { readonly testTimeout?: number };
-  readonly currentlyRunningTest?: RunningTest | null;
+  readonly currentlyRunningTest?: RunnerTest | null;
   readonly testTimeout?: number;
 }
 
-const DEFAULT_TEST_TIMEOUT_MS = 5_000;
+export interface RunningTest {
+  /** The time that is left until the runner aborts the test, or Infinity. */
+  readonly leftMs: number;
+  /** Calls back synchronously when the runner gives up on the test. Returns the function that stops listening. */
+  onTimeout(listener: () => void): () => void;
+  /** Makes Vitest wait for a function after the test. Jest has no such hook. */
+  delayNextTest(wait: () => Promise<void>): void;
+}
 
-/** Returns the time that is left until Vitest or Jest will abort the running test, or Infinity. */
-export function readTestTimeoutMs(): number {
+const DEFAULT_TEST_TIMEOUT_MS = 5_000;
+/** When each attempt at a test first called `explore`. Its hooks had finished by then. */
+const firstCallByTest = new WeakMap<RunnerTest, { readonly attempt: string; readonly atMs: number }>();
+
+function readRunnerState(): { readonly test: RunnerTest | undefined; readonly timeoutMs: number } {
   // Not `process.env.VITEST`, which a program that a test has started inherits.
   if (!('__vitest_worker__' in globalThis) && process.env.JEST_WORKER_ID === undefined)
-    return Number.POSITIVE_INFINITY;
+    return { test: undefined, timeoutMs: Number.POSITIVE_INFINITY };
   const jestKey = Object.getOwnPropertySymbols(globalThis).find(
     (key) => key.description === 'JEST_STATE_SYMBOL',
   );
   const state: RunnerState = Reflect.get(globalThis, jestKey ?? '__vitest_worker__') ?? {};
-  const test = state.current ?? state.currentlyRunningTest;
+  const test = state.current ?? state.currentlyRunningTest ?? undefined;
   const shared =
     Reflect.get(globalThis, Symbol.for('TEST_TIMEOUT_SYMBOL')) ?? (state.config ?? state).testTimeout;
   // A timeout of 0 turns it off.
-  const timeoutMs = (test?.timeout ?? shared ?? DEFAULT_TEST_TIMEOUT_MS) || Number.POSITIVE_INFINITY;
+  return {
+    test,
+    timeoutMs: (test?.timeout ?? shared ?? DEFAULT_TEST_TIMEOUT_MS) || Number.POSITIVE_INFINITY,
+  };
+}
+
+/** Returns the time that is left until Vitest or Jest will abort the running test, or Infinity. */
+export function readTestTimeoutMs(): number {
+  const { test, timeoutMs } = readRunnerState();
   const leftMs = timeoutMs - (realDateNow() - (test?.startedAt ?? test?.result?.startTime ?? realDateNow()));
   // A test's start includes its hooks and earlier attempts, which have their own timeouts.
   return Math.min(timeoutMs, Math.max(timeoutMs / 2, leftMs));
+}
+
+/** Returns undefined if the timeout is unknown: in a hook, outside a test, or if several tests run at once. */
+export function findRunningTest(): RunningTest | undefined {
+  const { test, timeoutMs } = readRunnerState();
+  if (test === undefined || test.concurrent || (test.type ?? 'test') !== 'test') return undefined;
+  const { result, context, errors = [] } = test;
+  if (Object.values(result?.hooks ?? {}).includes('run')) return undefined;
+  const attempt = `${test.startedAt} ${result?.retryCount} ${result?.repeatCount}`;
+  const known = firstCallByTest.get(test);
+  const atMs = known?.attempt === attempt ? known.atMs : realDateNow();
+  firstCallByTest.set(test, { attempt, atMs });
+  return {
+    leftMs: Math.min(readTestTimeoutMs(), timeoutMs - (realDateNow() - atMs)),
+    onTimeout(listener) {
+      const patches = new Patches();
+      context?.signal?.addEventListener('abort', listener);
+      patches.onUndo(() => context?.signal?.removeEventListener('abort', listener));
+      // Jest has no signal, but records the failure before it runs anything else.
+      patches.intercept(errors, 'push', (push, self, args) => {
+        listener();
+        return push.apply(self, args);
+      });
+      return () => patches.undo();
+    },
+    delayNextTest: (wait) => context?.onTestFinished?.(wait, 0),
+  };
 }
 
 export function quoteForShell(code: string): string {

@@ -8,6 +8,7 @@ import { parseFrames } from '../simulation/stack-frame.ts';
 import {
   applicationEnv,
   explainReplayMismatch,
+  findRunningTest,
   isPinnedTime,
   readScheduleVariable,
   readTestClock,
@@ -42,6 +43,7 @@ import { Explorer, type SearchCoverage } from './search/explorer.ts';
 import { ScheduleMismatch } from './search/replay.ts';
 import { omitsCallers, type Problem, type Run, Runner } from './search/runner.ts';
 import { addStartTime, findRoundStartTime, runReplayCode } from './search/start-time.ts';
+import { startWatchdog } from './watchdog.ts';
 
 /** The result of {@link explore} when it found no race condition. */
 export interface Exploration {
@@ -66,7 +68,8 @@ export interface Exploration {
   /**
    * `'all orders'` after a complete search, followed by the bound in `preemptions` if there is one. After an incomplete
    * search, explains what wasn't checked and how to fix that. After a sweep, says what was checked, as in
-   * `'survived the loss of wallet:7 at each of 15 steps'`.
+   * `'survived the loss of wallet:7 at each of 15 steps'`. It may end with a list of what was ignored, such as the order of
+   * auto-increment IDs. Match its beginning, because a later version may add to that list.
    */
   readonly summary: string;
 }
@@ -136,15 +139,18 @@ function runExclusively<Result>(work: () => Promise<Result>): Promise<Result> {
 
 async function exploreInSandbox(options: ExploreOptions, exploreCallStack: string): Promise<Exploration> {
   const { load, faults = [], sharesClient = false, seconds, schedules } = options;
+  const given = options.schedule ?? options.order;
+  const schedule = given ?? readScheduleVariable();
+  const code = schedule === undefined ? undefined : parseReplayCode(schedule);
+  // A replay must go on after the timeout, because a debugger may have paused it.
+  const test = code === undefined ? findRunningTest() : undefined;
   const budget = new Budget({
     seconds,
     schedules,
     timeoutMs: readTestTimeoutMs(),
+    abortsInMs: test?.leftMs,
     losesLocks: faults.includes('lost lock'),
   });
-  const given = options.schedule ?? options.order;
-  const schedule = given ?? readScheduleVariable();
-  const code = schedule === undefined ? undefined : parseReplayCode(schedule);
   const loader = load === undefined ? undefined : new ModuleLoader(load, applicationEnv());
   const mapper: SourceMapper = (frame) => loader?.mapToSource(frame);
   const hasReplica = faults.includes('lag') || schedule?.includes('~') === true;
@@ -166,6 +172,7 @@ async function exploreInSandbox(options: ExploreOptions, exploreCallStack: strin
   });
   sandbox.runtime.locks.areAtomic =
     code?.hasAtomicLocks ?? (faults.includes('lost lock') || faults.includes('expiry'));
+  const stopWatchdog = test && startWatchdog(sandbox, budget, test);
   try {
     // Under Jest, `prepare` loads the application's modules. Do that inside the sandbox, so that their clients can't
     // connect to a real server.
@@ -186,7 +193,7 @@ async function exploreInSandbox(options: ExploreOptions, exploreCallStack: strin
       context,
     );
   } finally {
-    await sandbox.close();
+    await sandbox.close().finally(stopWatchdog);
   }
 }
 

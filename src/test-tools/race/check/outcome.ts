@@ -3,7 +3,7 @@
 import { compareBytes } from '../../../base/bytes.ts';
 import type { RowChange, SerialIds } from '../database/row-changes.ts';
 import { type FinalData, type KeySnapshot, readFinalData } from '../redis/final-data.ts';
-import { type Actor, isLastingWrite, type Step, type Write } from '../runtime/actor.ts';
+import { type Actor, isLastingWrite, nameOfWrite, type Step, type Write } from '../runtime/actor.ts';
 import type { GrantedLocks } from '../runtime/granted-locks.ts';
 import type { Execution } from '../schedule/execution.ts';
 import type { Move } from '../schedule/move.ts';
@@ -76,6 +76,8 @@ export async function captureOutcome(
   const possibleWrites = actors.flatMap(({ possibleWrites: own, index }) =>
     own.filter(({ kind }) => kind !== 'presumed read' || (refusalKinds[index] ?? 'guessed') === 'guessed'),
   );
+  for (const write of actors.flatMap((actor) => actor.possibleWrites))
+    if (!possibleWrites.includes(write)) runtime.noteIgnored(`the calls of ${nameOfWrite(write)}`);
   const { seeded } = runtime;
   const addsJob = ({ footprint }: Step) =>
     [...host.server.queues.keys()].some((name) => footprint.writes.has(`${name}id`));

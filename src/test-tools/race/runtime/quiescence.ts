@@ -91,6 +91,7 @@ export class Quiescence {
         for (const resolve of this.#quietCallbacks.splice(0)) resolve();
         continue;
       }
+      if (this.#runtime.isInterrupted) return;
       const silent = actors.filter((actor) => this.isWaitingExternally(actor));
       // A wait that is still going on may turn out to be a sleep, and then says nothing about slow operations.
       // Neither does a fence's check, which consists of several queries.
@@ -160,7 +161,8 @@ export class Quiescence {
     const progress = () => countProgress(actors);
     const before = progress();
     const silent = actors.filter((actor) => this.isWaitingExternally(actor));
-    for (let waitedMs = 0; waitedMs < limitMs && progress() === before; waitedMs++)
+    const keepsWaiting = () => progress() === before && !this.#runtime.isInterrupted;
+    for (let waitedMs = 0; waitedMs < limitMs && keepsWaiting(); waitedMs++)
       if (waitedMs === UNREFERENCED_SLEEP_WAIT_MS && this.#detectUnreferencedSleep(silent)) return true;
       else await this.#runtime.waitBriefly();
     return progress() !== before;
@@ -228,7 +230,7 @@ export class Quiescence {
       await runtime.nextEventLoopTurn();
       const isWorking = this.#io.hasBackgroundWork;
       quiet = isWorking || (this.#io.hasSockets && activityCount !== runtime.activityCount) ? 0 : quiet + 1;
-      if (spins > HANG_TIMEOUT_MS) return;
+      if (spins > HANG_TIMEOUT_MS || runtime.isAbandoned) return;
       if (isWorking && spins > MAX_IDLE_TURNS) await runtime.waitBriefly();
     }
   }

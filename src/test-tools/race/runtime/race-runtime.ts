@@ -56,14 +56,22 @@ export class RaceRuntime {
    * so the search has to restart.
    */
   needsRestart = false;
+  /** Set when the test is about to time out. The schedule ends, and only its clean-up still waits for anything. */
+  isInterrupted = false;
+  /** Set when there is no time left for the clean-up either. */
+  isAbandoned = false;
   hasUsedRandom = false;
   /** In a replay code without `_`, real timers stay real (see real-timers.ts), and capitalised methods aren't steps. */
   followsOlderCode = false;
   needsNewerCode = false;
   /** The methods in `steps` that sleep, and whether they have done so in every call. */
   readonly sleepingMethods = new Map<string, 'always' | 'sometimes'>();
+  /** This schedule's unreferenced timers that stay in real time, because they may be Node's or the test runner's. */
+  longRealTimers: { readonly _destroyed: boolean }[] = [];
   socketWriteCount = 0;
   readonly setAsideReasons = new Set<string>();
+  /** Names what a lost-lock test has left out without a warning, for its summary. */
+  readonly ignoredParts = new Set<string>();
   /** Describes the commands and queries of this schedule's `setup`. */
   seeded: (() => string)[] = [];
   /** Whether a caller in this schedule has done anything that could make a query wait for a lock. */
@@ -122,6 +130,11 @@ export class RaceRuntime {
    */
   setAside(reason: string): void {
     this.setAsideReasons.add(reason);
+  }
+
+  /** Use this instead of `setAside` if correct code does the same all the time, so that a warning would only be noise. */
+  noteIgnored(part: string): void {
+    if (this.locks.canBeLost) this.ignoredParts.add(part);
   }
 
   /** Restarts the search for a new column, because the outcomes so far still contain it. */
@@ -207,6 +220,7 @@ export class RaceRuntime {
     const { hasUnreferencedSleeps } = this.clock;
     this.clock = Object.assign(new VirtualClock(this.startMs, this.freezesClock), { hasUnreferencedSleeps });
     this.seeded = [];
+    this.longRealTimers = [];
     this.locks.beginSchedule();
     this.isTracing = isTracing;
     this.needsRestart = false;
@@ -240,7 +254,8 @@ export class RaceRuntime {
   }
 
   async waitUntil(isDone: () => boolean, limitMs: number): Promise<void> {
-    for (let waitedMs = 0; waitedMs < limitMs && !isDone(); waitedMs++) await this.waitBriefly();
+    for (let waitedMs = 0; waitedMs < limitMs && !isDone() && !this.isAbandoned; waitedMs++)
+      await this.waitBriefly();
   }
 
   /** Disables AsyncLocalStorage, because it slows down every promise in the process while it is enabled. */

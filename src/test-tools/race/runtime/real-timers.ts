@@ -78,6 +78,7 @@ export function watchRealTimers(runtime: RaceRuntime, world: World, io: TimerSou
     nextTick(() => {
       const isHousekeeping =
         !timer.hasRef() && !isUnreferencedSleep && timer._idleTimeout >= HOUSEKEEPING_DELAY_MS;
+      if (isHousekeeping && !isInsideCall) runtime.longRealTimers.push(timer);
       if (timer._destroyed || hasId || isHousekeeping) return;
       const fire = timer._onTimeout.bind(timer, ...(timer._timerArgs ?? []));
       if (!isInsideCall || sleeps?.begin())

@@ -32,7 +32,9 @@ export async function cleanUp(sandbox: Sandbox, actors: readonly Actor[]): Promi
     await runOperations(sandbox, unfinished);
     if (!(await fireNextTimer(sandbox, unfinished)) && !unfinished.some(isBusy)) break;
   }
-  for (const actor of unfinished) await stop(actor);
+  // An interrupted caller is only slow. If it were stopped, it would never return its connection to the pool.
+  if (runtime.isInterrupted) await runtime.waitUntil(() => !sandbox.hasRunningCalls, MAX_CLEANUP_WAIT_MS);
+  else for (const actor of unfinished) await stop(actor);
   if (unfinished.length === 0 && !sandbox.timerPolicy.hasAbandonedTrailingWork)
     await runLeftoverTimers(sandbox, clients);
   await flushShortTimers(sandbox, actors);

@@ -59,6 +59,8 @@ export class KeyLocks {
   readonly #evidenceByPosition = new Map<string, Evidence>();
   readonly #testedKeysByActor = new WeakMap<Actor, Set<string>>();
   #claims: Claim[] = [];
+  /** The keys that were claimed in the last run that had any claims, and no fault. */
+  #latestClaimNames: ReadonlyMap<string, string> = new Map();
 
   constructor(runtime: RaceRuntime, server: RedisServer, lockSteps: LockSteps) {
     this.#runtime = runtime;
@@ -73,6 +75,17 @@ export class KeyLocks {
 
   get hasFoundLock(): boolean {
     return [...this.#evidenceByKey.values()].some((each) => this.#isLock(each));
+  }
+
+  /** The keys that may be locks, but aren't taken away because the callers have another lock. */
+  get sparedNames(): readonly string[] {
+    const { locks } = this.#runtime;
+    if (!locks.canBeLost || locks.coverage === 'no loss') return [];
+    return [...this.#latestClaimNames].flatMap(([resource, name]) => {
+      const evidence = getEvidence(this.#evidenceByKey, resource);
+      const mayBeLock = provesDeletedLock(evidence) || provesGate(evidence);
+      return mayBeLock && !this.#isLock(evidence) && !locks.ownResources.has(resource) ? name : [];
+    });
   }
 
   get lookalikes(): readonly Lookalike[] {
@@ -95,7 +108,6 @@ export class KeyLocks {
 
   /** Call this after each of a caller's requests. */
   recordRequest(accesses: readonly KeyAccess[]): void {
-    if (this.#lockSteps.isUsedByCallers) return;
     const actor = this.#runtime.activeActor;
     this.#endClaims(actor);
     for (const { location, hasExisted, isTested } of accesses)
@@ -134,7 +146,7 @@ export class KeyLocks {
 
   #recordTest(actor: Actor, location: KeyLocation, isCreated: boolean): void {
     const name = resourceName(location);
-    if (this.#server.isQueueKey(name)) return;
+    if (this.#server.isQueueKey(name) || this.#runtime.locks.ownResources.has(name)) return;
     const tested = (this.#testedKeysByActor.get(actor) ?? new Set<string>()).add(name);
     this.#testedKeysByActor.set(actor, tested);
     const position = `${actor.index} ${[...tested].indexOf(name)}`;
@@ -172,7 +184,7 @@ export class KeyLocks {
   learn(isFailure: (outcome: CallOutcome) => boolean): void {
     const listVerdicts = () => this.#claims.map(({ evidence }) => this.#isLock(evidence)).join();
     const before = listVerdicts();
-    const claims = this.#lockSteps.isUsedByCallers ? [] : this.#claims;
+    const claims = this.#claims;
     for (const { actor, location, position, state, traits } of claims) {
       const name = resourceName(location);
       const rivals = this.#claims.filter((each) => resourceName(each.location) === name);
@@ -188,7 +200,12 @@ export class KeyLocks {
           if (hasSucceeded || trait !== 'overwritten by its owner') evidence.traits.add(trait);
       }
     }
-    if (claims.length > 0) this.#lookalikes = this.#listLookalikes();
+    if (claims.length > 0) {
+      this.#lookalikes = this.#listLookalikes();
+      this.#latestClaimNames = new Map(
+        claims.map(({ location }) => [resourceName(location), toText(location.key)]),
+      );
+    }
     const { locks } = this.#runtime;
     if (locks.names.length > 0) this.latestNames = locks.names;
     if (listVerdicts() === before) return;

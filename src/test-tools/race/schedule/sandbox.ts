@@ -67,8 +67,10 @@ export class Sandbox {
   readonly #packageSearchDirectories: readonly string[];
   #watchesNodeSqlite = false;
   readonly #patches = new Patches();
+  readonly #clockPatches = new Patches();
   readonly #clients: SharedClients;
   readonly #clientHooks: LibraryHooks<CommandRouter>;
+  readonly #runningActors = new Set<Actor>();
 
   /** Patches the process's globals. Call `close` to restore them. */
   static async open(options: SandboxOptions): Promise<Sandbox> {
@@ -117,8 +119,8 @@ export class Sandbox {
 
   #patchGlobals(options: SandboxOptions): void {
     const [runtime, patches] = [this.runtime, this.#patches];
-    patchTime(runtime, this.world, patches);
-    patchRandom(this.world, patches);
+    patchTime(runtime, this.world, this.#clockPatches);
+    patchRandom(this.world, this.#clockPatches);
     patchRealWorld(runtime, this.world, patches);
     this.lockSteps.install(this.world, patches);
     // Upstash's requests are Redis commands, so its hook must see them first.
@@ -154,14 +156,21 @@ export class Sandbox {
     runtime.needsRestart = true;
   }
 
+  /** Whether a caller or a hook has neither returned nor been stopped. */
+  get hasRunningCalls(): boolean {
+    return [...this.#runningActors].some(({ hasCrashed }) => !hasCrashed);
+  }
+
   start(actor: Actor, work: () => unknown): void {
     const { runtime } = this;
     const end = (outcome: CallOutcome) => {
+      this.#runningActors.delete(actor);
       actor.callOutcome = outcome;
       actor.endedAtMs = runtime.clock.elapsedMs;
       actor.activityCount++;
       runtime.recordActivity();
     };
+    if (actor.role !== 'background') this.#runningActors.add(actor);
     actor.hasStarted = true;
     actor.startedAtMs = runtime.clock.elapsedMs;
     runtime.activeActor = actor;
@@ -180,9 +189,11 @@ export class Sandbox {
     for (let sleeps = 0; sleeps < MAX_HOOK_SLEEPS; sleeps++) {
       await this.quiescence.settle([actor]);
       const wakesAtMs = this.runtime.clock.wakesAtMs(actor);
-      if (actor.callOutcome !== undefined || !Number.isFinite(wakesAtMs)) break;
+      if (actor.callOutcome !== undefined || !Number.isFinite(wakesAtMs) || this.runtime.isInterrupted) break;
       await this.advanceTime(wakesAtMs);
     }
+    if (this.runtime.isInterrupted)
+      await this.runtime.waitUntil(() => actor.callOutcome !== undefined, HANG_TIMEOUT_MS);
     actor.hasRunEnded = true;
     if (actor.callOutcome === undefined) throw this.createHangError(name, actor);
     return actor.callOutcome;
@@ -238,12 +249,18 @@ export class Sandbox {
     );
   }
 
+  /** Gives back the process's clocks, timers and random numbers. `close` does that too. */
+  restoreClock(): void {
+    this.#clockPatches.undo();
+    syncBuiltinESMExports();
+  }
+
   async close(): Promise<void> {
     try {
       await this.databases.close();
     } finally {
       this.#patches.undo();
-      syncBuiltinESMExports();
+      this.restoreClock();
       this.runtime.close();
       const reconnecting = this.#clients.restoreClients();
       this.host.close();

@@ -12,7 +12,7 @@ import { renameIds } from '../check/id-renaming.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
 import { losesLock, type Move } from '../schedule/move.ts';
 import type { ReplayCode } from '../schedule/replay-code.ts';
-import { SYSTEMATIC_BUDGET_FRACTION } from './budget.ts';
+import { OutOfTime, SYSTEMATIC_BUDGET_FRACTION } from './budget.ts';
 import { ContextBoundedSearch, DivergenceError } from './context-bounding.ts';
 import {
   checkRowsAreReset,
@@ -62,6 +62,8 @@ const MAX_WAIT_MULTIPLIER = 16;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 const FINALLY_BEFORE_TIMERS_WARNING =
   "a caller leaves a timer that sends commands after it has returned. `finally` fails once that timer has fired, so those commands weren't checked. Assert the state after the timer, or clear it";
+const OUT_OF_TIME_REASON =
+  'the search was interrupted because the test was about to time out. Raise the timeout of the test';
 const ONE_CONNECTION_REASON =
   "the callers rely on sharing both a connection and a variable, so races between two servers weren't checked. If your application runs in one process, set `sharesClient: true`. Otherwise use `load`";
 
@@ -92,13 +94,44 @@ export class Explorer {
   readonly #runner: Runner;
   readonly #options = { usesPartialOrderReduction: true, hasStableValues: true };
   readonly #searches = new Map<string, ContextBoundedSearch>();
+  /** The progress since the last restart, in case the time runs out. */
+  #progress: { failure?: Run; sweep?: SweepCoverage; coverage?: SearchCoverage } = {};
 
   constructor(runner: Runner) {
     this.#runner = runner;
   }
 
   /** Runs the search. Returns a failing run or, if no schedule fails, a summary of how much the search covered. */
-  async search(): Promise<Run | SearchCoverage> {
+  search(): Promise<Run | SearchCoverage> {
+    return this.#searchWithSetupFallback().catch((error: unknown) =>
+      error instanceof OutOfTime ? this.#concludeEarly() : Promise.reject(error),
+    );
+  }
+
+  /** @throws Error unless interleavings have passed, and nothing is left of the schedule that was interrupted */
+  #concludeEarly(): SearchCoverage {
+    const { budget, sandbox, allCallersScope } = this.#runner;
+    const { failure, sweep: swept, coverage } = this.#progress;
+    const { preemptionBound, hasInterleaved } = this.#getOrCreateSearch(allCallersScope);
+    budget.hasTimedOut = true;
+    if (failure !== undefined)
+      throw new Error(
+        'A schedule failed, but the test was about to time out before `explore` could confirm that race condition. Raise the timeout of the test to see the report',
+      );
+    const hasChecked = hasInterleaved || swept !== undefined;
+    if (hasChecked && !sandbox.hasRunningCalls) {
+      sandbox.runtime.setAside(OUT_OF_TIME_REASON);
+      return coverage ?? { ...ONLY_SERIAL_COVERAGE, preemptionBound, hasInterleaved, sweep: swept };
+    }
+    const leftover = sandbox.hasRunningCalls
+      ? '. A caller or hook is still running, and may affect later tests. If it never returns, it is waiting for something other than Redis, a timer or a method in `steps`'
+      : '';
+    throw new Error(
+      `${hasChecked ? 'The search was interrupted' : 'Nothing was checked'}: the test was about to time out after ${budget.scheduleCount} ${budget.scheduleCount === 1 ? 'schedule' : 'schedules'}. Raise the timeout of the test${leftover}`,
+    );
+  }
+
+  async #searchWithSetupFallback(): Promise<Run | SearchCoverage> {
     try {
       return await this.#searchWithRestarts();
     } catch (error) {
@@ -135,8 +168,10 @@ export class Explorer {
 
   #searchWithRestarts(): Promise<Run | SearchCoverage> {
     return this.#withRestarts(async () => {
+      this.#progress = {};
       const result = (await this.#checkDeterminism()) ?? (await this.#runSearchPhases());
       if ('moves' in result) return this.#shrinkAndConfirmFailure(result);
+      this.#progress.coverage = result;
       await this.#confirmDoubts();
       const { usesDefaultCheck, allCallersScope } = this.#runner;
       const { serialOutcomes } = this.#getOrCreateSearch(allCallersScope);
@@ -320,14 +355,18 @@ export class Explorer {
     );
     if (swept === undefined) return this.#exploreInterleavings(search, pairs);
     if ('moves' in swept) return this.#removeContextSwitches(swept);
+    this.#progress.sweep = swept;
     this.#includeTrailingWork();
+    const { scheduleCount } = runner.budget;
+    const goesOn = !endsSearch(runner, swept);
     let result: Run | SearchCoverage = ONLY_SERIAL_COVERAGE;
-    if (!endsSearch(runner, swept)) result = await this.#exploreInterleavings(search, pairs);
+    if (goesOn) result = await this.#exploreInterleavings(search, pairs);
     else if (swept.mayFailWithoutLoss) result = await this.#exploreWithoutLoss(faultFreeScope);
     if ('moves' in result) return result;
     const bound = Math.max(search.preemptionBound, faultFreeSearch.preemptionBound);
     const isFaultFreeSearchCutShort = swept.mayFailWithoutLoss && bound < FAULT_FREE_PREEMPTION_BOUND;
-    return { ...result, sweep: { ...swept, isFaultFreeSearchCutShort } };
+    const laterScheduleCount = goesOn ? runner.budget.scheduleCount - scheduleCount : 0;
+    return { ...result, sweep: { ...swept, isFaultFreeSearchCutShort, laterScheduleCount } };
   }
 
   /**
@@ -452,6 +491,7 @@ export class Explorer {
   }
 
   async #removeContextSwitches(run: Run): Promise<Run> {
+    this.#progress.failure = run;
     const shrunk = await removeContextSwitches(
       run,
       this.#runAndCheckPlan,
@@ -522,6 +562,7 @@ export class Explorer {
   /** Shrinks a failure and reruns it with call stacks. A failure that can't be reproduced is not reported as a race. */
   async #shrinkAndConfirmFailure(failure: Run): Promise<Run> {
     const runner = this.#runner;
+    this.#progress.failure = failure;
     const { problem } = failure;
     const first = runner.firstRun as Run;
     if (problem?.kind === 'invariant' && first.problem === undefined) {

@@ -49,7 +49,8 @@ export async function findRoundStartTime(
     );
     // Compare the kinds, because freezing the clock can cause a problem of its own: a caller may wait for a TTL forever.
     const recurs = problem === undefined ? frozen?.isTolerated : frozen?.problem?.kind === problem.kind;
-    return recurs ? undefined : roundMs;
+    // A replay that ran out of time says nothing about the failure.
+    return recurs || sandbox.runtime.isInterrupted || !runner.budget.hasTimeFor(1) ? undefined : roundMs;
   }
   return undefined;
 }

@@ -152,6 +152,34 @@ it('passes a long section without a warning, in a linear number of schedules', a
   expect(warn).not.toHaveBeenCalled();
 });
 
+describe('stopAfterSweep', () => {
+  const stopping = (...programs: readonly Program[]) => ({ ...prepare(...programs), stopAfterSweep: true });
+
+  it('passes a fenced section conclusively in about 100 schedules, and still finds a late fence', async () => {
+    const { tried, ...result } = await explore(stopping('exnnncF'));
+    expect(result).toMatchObject({ isComplete: false, isConclusive: true });
+    expect(result.summary).toMatch(/^survived the loss of wallet:7 at each of \d+ steps$/);
+    expect(tried).toBeLessThan(120);
+    await expect(explore(stopping('xeG'))).rejects.toThrow(RaceFound);
+  });
+
+  it('has no effect if the callers differ, or if another option asks for more', async () => {
+    for (const options of [stopping('i', 'ni'), { ...stopping('i'), schedules: 5_000 }])
+      expect(await explore({ ...options, sharesMemory: false })).toMatchObject({ isComplete: true });
+  });
+
+  it('is suggested if a long search ends with the result of its sweep', async () => {
+    vi.spyOn(Budget.prototype, 'isExhausted').mockImplementation(function (this: Budget) {
+      return this.scheduleCount > 650;
+    });
+    expect((await explore(prepare('exnnncF'))).summary).toMatch(/^survived .*`stopAfterSweep: true`/);
+  });
+
+  it('must be a boolean', async () => {
+    await expect(explore({ ...prepare('i'), stopAfterSweep: 1 as never })).rejects.toThrow('stopAfterSweep');
+  });
+});
+
 it("warns if a budget that you have set runs out, without naming tidelock's keys or asking for fewer callers", async () => {
   expect(await warningOf({ ...prepare('eiiii'), schedules: 80 })).toMatch(
     /which cover the loss of wallet:7 at each of 5 steps.* Raise `schedules` or `seconds`, or reduce the callers' steps on shared data \(z\)\.$/,

@@ -186,6 +186,14 @@ describe('ignore', () => {
     expect(await reportOf(handle)).toContain("ignore: ['mails'],");
   });
 
+  it("isn't suggested for a value that a stale caller has overwritten", async () => {
+    const handle: Handler = ({ redis, using, id }) =>
+      using(() => redis.set('left', id).finally(() => redis.set('right', id)));
+    const report = await reportOf(handle);
+    expect(report).toMatch(/^Race condition: (left|right) is /);
+    expect(report).not.toContain('ignore:');
+  });
+
   it('is suggested for the counter of a hand-written fence', async () => {
     const script = "return redis.call('GET', 'epoch') == ARGV[1] and redis.call('INCRBY', 'total', ARGV[2])";
     const handle: Handler = ({ redis, using, id }) =>

@@ -1,0 +1,130 @@
+/** A search ends before its test's timeout, and leaves nothing behind for the next test. */
+import type { Redis } from 'ioredis';
+import { afterEach, beforeAll, describe, expect, it, type TestContext, vi } from 'vitest';
+import { explore } from '../../../src/race.ts';
+import { Budget, OutOfTime } from '../../../src/test-tools/race/search/budget.ts';
+import { hasPostgres } from '../../support/race/postgres.ts';
+import { messageOf } from '../../support/race/reserve.ts';
+import { connect, count, openPool } from './lost-lock/clients.ts';
+
+const [realSetTimeout, RealDate] = [setTimeout, Date];
+const increment = (redis: Redis) => redis.incr('total');
+
+afterEach(() => vi.restoreAllMocks());
+
+/** `explore` goes by this timeout, but Vitest has already set its timer. So a slow machine can't fail the test. */
+function pretendTimeout({ task }: TestContext, timeout: number): void {
+  Object.assign(task, { timeout });
+}
+
+function createGate() {
+  let open = () => {};
+  const passed = new Promise<void>((resolve) => (open = resolve));
+  return { open, pass: () => passed };
+}
+
+/** Lets the time run out as soon as a condition holds at the start of a schedule. */
+function runOutOfTimeWhen(isDue: (budget: Budget) => boolean): void {
+  const { timeSchedule } = Budget.prototype;
+  vi.spyOn(Budget.prototype, 'timeSchedule').mockImplementation(function (this: Budget, schedule) {
+    return isDue(this) ? Promise.reject(new OutOfTime()) : timeSchedule.call(this, schedule);
+  });
+}
+
+it.for(['setup', 'a caller', 'a mock', 'finally'])(
+  'gives the clock back if %s outlasts the timeout in the first schedule',
+  async (place, context) => {
+    pretendTimeout(context, 600);
+    const gate = createGate();
+    const at = (name: string) => async () => (name === place ? gate.pass() : undefined);
+    const mock = { call: at('a mock') };
+    const caller = () => at('a caller')().then(() => mock.call());
+    const options = {
+      setup: at('setup'),
+      steps: { mock },
+      clients: [caller, caller],
+      finally: at('finally'),
+    };
+    expect(await messageOf(explore(options))).toMatch(/^Nothing was checked: the test was about to time out/);
+    expect([setTimeout, Date]).toEqual([realSetTimeout, RealDate]);
+    gate.open();
+  },
+);
+
+it.runIf(hasPostgres)(
+  'lets an interrupted transaction finish, so that its row lock is released',
+  async (context) => {
+    const pool = await openPool();
+    await pool.exec('CREATE TABLE wallet AS SELECT 0 AS balance');
+    pretendTimeout(context, 1_000);
+    const deposit = () =>
+      pool.transaction((tx) => tx.query('UPDATE wallet SET balance = 1; SELECT pg_sleep(1.2)'));
+    expect(await messageOf(explore({ clients: [deposit, deposit] }))).toMatch(/^Nothing was checked/);
+    expect(await pool.query('UPDATE wallet SET balance = 2')).toMatchObject({ rowCount: 1 });
+  },
+);
+
+it('counts the time that an earlier search of the test has used', async (context) => {
+  await explore({ clients: [increment, increment] });
+  await new Promise((resolve) => setTimeout(resolve, 400));
+  pretendTimeout(context, 400);
+  expect(await messageOf(explore({ clients: [increment, increment] }))).toContain('after 0 schedules');
+});
+
+it("doesn't apply the timeout to a search with a budget of its own, or to a replay", async (context) => {
+  pretendTimeout(context, 1);
+  const clients = [increment, increment];
+  expect(await explore({ clients, schedules: 100 })).toMatchObject({ isComplete: true });
+  expect(await explore({ clients, schedule: 'ab' })).toMatchObject({ isComplete: true });
+});
+
+it('never passes conclusively, or passes a race, wherever the time runs out', async () => {
+  vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const verdicts = new Set<string>();
+  for (const caller of [count, increment]) {
+    let isCut = true;
+    for (let limit = 0; isCut; limit++) {
+      let hasFailed = false;
+      isCut = false;
+      runOutOfTimeWhen(({ scheduleCount }) => (isCut ||= scheduleCount >= limit));
+      const isRight = async (redis: Redis) => (await redis.get('total')) === '2' || !(hasFailed = true);
+      const verdict = await explore({ clients: [caller, caller], finally: isRight }).then(
+        ({ isConclusive }) => (isConclusive ? 'passes' : 'warns'),
+        (error: Error) => error.message.split(/[:,]/)[0]!,
+      );
+      vi.mocked(Budget.prototype.timeSchedule).mockRestore();
+      if (isCut) expect(verdict).not.toBe('passes');
+      if (hasFailed) expect(verdict).toMatch(/^(The `finally` check|A schedule failed)/);
+      verdicts.add(verdict);
+    }
+  }
+  expect([...verdicts]).toEqual(
+    expect.arrayContaining(['Nothing was checked', 'A schedule failed', 'warns']),
+  );
+});
+
+describe('a search in beforeAll, whose timeout is unknown', () => {
+  let isComplete = false;
+  // biome-ignore lint/correctness/noEmptyPattern: Vitest requires this pattern.
+  beforeAll(async ({}, suite) => {
+    Object.assign(suite, { timeout: 1 });
+    vi.spyOn(Budget.prototype, 'isExhausted').mockReturnValue(false);
+    ({ isComplete } = await explore({ clients: [increment, increment] }));
+  });
+
+  it("isn't interrupted", () => expect(isComplete).toBe(true));
+});
+
+describe('a test that times out under a budget of its own', () => {
+  it.fails('fails', { timeout: 500 }, async () => {
+    const redis = connect();
+    const draw = async () => {
+      for (let each = 0; each < 20; each++) await redis.incr('drawn');
+    };
+    await explore({ clients: [draw, draw], seconds: 600 });
+  });
+
+  it('leaves the clock to the next test', () => {
+    expect([setTimeout, Date]).toEqual([realSetTimeout, RealDate]);
+  });
+});
