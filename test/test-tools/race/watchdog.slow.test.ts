@@ -81,7 +81,7 @@ it("doesn't apply the timeout to a search with a budget of its own, or to a repl
 it('never passes conclusively, or passes a race, wherever the time runs out', async () => {
   vi.spyOn(console, 'warn').mockImplementation(() => {});
   const verdicts = new Set<string>();
-  for (const caller of [count, increment]) {
+  for (const caller of [count, (redis: Redis) => redis.get('total').then(() => increment(redis))]) {
     let isCut = true;
     for (let limit = 0; isCut; limit++) {
       let hasFailed = false;

@@ -573,13 +573,13 @@ const DATABASES: readonly Row[] = [
     },
   ],
   [
-    'a number that differs between two runs',
-    'always warns: changes from run to run',
+    'a column that differs between two runs',
+    'always warns: differed between two runs',
     async (isBuggy) => {
       const { query, setup } = await openDatabase();
       const work: Section['work'] = async ({ amount }) => {
         const before = isBuggy ? await query('SELECT colour FROM lamp') : 'colour';
-        await query(`UPDATE lamp SET colour = coalesce(${before}, 0) + ${amount} + (random() * 1e8)::int`);
+        await query(`UPDATE lamp SET colour = coalesce(${before}, 0) + ${amount} + nextval('entry_id_seq')`);
       };
       return { setup, work };
     },
