@@ -110,7 +110,9 @@ export function readTestTimeoutMs(): number {
 /** Returns undefined if the timeout is unknown: in a hook, outside a test, or if several tests run at once. */
 export function findRunningTest(): RunningTest | undefined {
   const { test, timeoutMs } = readRunnerState();
-  if (test === undefined || test.concurrent || (test.type ?? 'test') !== 'test') return undefined;
+  if (test === undefined || test.concurrent) return undefined;
+  // Older versions of Vitest don't reveal a test's own timeout.
+  if (test.type !== undefined && (test.type !== 'test' || test.timeout === undefined)) return undefined;
   const { result, context, errors = [] } = test;
   if (Object.values(result?.hooks ?? {}).includes('run')) return undefined;
   const attempt = `${test.startedAt} ${result?.retryCount} ${result?.repeatCount}`;

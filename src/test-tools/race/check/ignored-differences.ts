@@ -22,7 +22,8 @@ export function listIgnoredDifferences(
   match: SerialMatch,
   serial: SerialOutcomes,
 ): readonly string[] {
-  const values = listOutcomeValues(match.actualOutcome).join();
+  // The message of a `StaleToken` contains tokens too.
+  const values = listOutcomeValues({ ...match.actualOutcome, resultDetails: [] }).join();
   const isAlwaysExcused =
     match.excusedDifferences.length > 0 &&
     serial
@@ -38,7 +39,10 @@ export function listIgnoredDifferences(
 }
 
 function nameDifference(difference: Difference): string {
-  if (difference.kind !== 'write') return 'missing or leftover cache keys';
+  if (difference.kind !== 'write')
+    return difference.kind === 'key' && difference.actual.text
+      ? 'keys that a crash left behind'
+      : 'missing keys';
   return `the calls of ${nameOfWrite((difference.actual[0] ?? difference.expected[0])!)}`;
 }
 

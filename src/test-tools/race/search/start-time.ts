@@ -15,6 +15,8 @@ import type { Run, Runner } from './runner.ts';
 
 /** Up to tidelock 0.3, every schedule started at this time, so the codes of those versions may depend on it. */
 const LEGACY_START_MS = 1_700_000_000_000;
+/** Two replays, each with its serial schedules, take about this many. */
+const REPLAY_SCHEDULES = 10;
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
@@ -35,7 +37,8 @@ export async function findRoundStartTime(
   const { startMs } = sandbox.runtime;
   const unitMs = [MINUTE_MS, HOUR_MS].find((each) => longestScheduleMs < each) ?? DAY_MS;
   const roundMs = Math.ceil(startMs / unitMs) * unitMs;
-  if (longestScheduleMs === 0 || roundMs === startMs) return undefined;
+  if (longestScheduleMs === 0 || roundMs === startMs || !runner.budget.hasTimeFor(REPLAY_SCHEDULES))
+    return undefined;
   const recursAt = async (atMs: number) => {
     const run = await tryReplay(explorer, runner, { ...parseReplayCode(code), startMs: atMs });
     return run !== undefined && (run.problem !== undefined || run.isTolerated);
@@ -79,6 +82,7 @@ export async function addStartTime(explorer: Explorer, runner: Runner, code: str
   const { startMs, hasReadDate } = runner.sandbox.runtime;
   // Each replay repeats the serial schedules, and the test's timeout must not take the report away.
   if (runner.budget.isDefault && runner.budget.isPastHardDeadline) return code;
+  if (!runner.budget.hasTimeFor(REPLAY_SCHEDULES)) return code;
   const failsAt = async (atMs: number) =>
     (await tryReplay(explorer, runner, { ...parseReplayCode(code), startMs: atMs }))?.problem !== undefined;
   if (!hasReadDate || (await failsAt(LEGACY_START_MS))) return code;

@@ -25,6 +25,8 @@ interface Call {
 
 interface Section extends Partial<ExploreOptions> {
   readonly waitMs?: number;
+  /** Uses a lock without timers, which could fire while a slow machine answers on a real socket. */
+  readonly usesSockets?: boolean;
   /** Runs under the lock. */
   work(call: Call): Promise<unknown>;
   /** Runs around the lock. */
@@ -37,6 +39,7 @@ type Verdict = `${'found' | 'warns' | 'always warns' | 'ignored'}: ${string}`;
 type Row = readonly [string, Verdict, (isBuggy: boolean) => Section | Promise<Section>];
 type Query = (sql: string) => Promise<unknown>;
 
+const UNLOCK = "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('DEL', KEYS[1]) end";
 const savedSetTimeout = setTimeout;
 const server = hasPostgres ? await startPostgres() : undefined;
 const address = { host: server?.host ?? '', user: 'postgres', database: 'postgres' };
@@ -149,7 +152,7 @@ const SOCKETS: readonly Row[] = [
     'always warns: the callers talked to 127.0.0.1',
     async (isBuggy) => {
       const port = await startServerInThread("socket.end('paid')");
-      return { work: payOnce(isBuggy, () => ask(port, 'pay')) };
+      return { usesSockets: true, work: payOnce(isBuggy, () => ask(port, 'pay')) };
     },
   ],
   [
@@ -157,7 +160,7 @@ const SOCKETS: readonly Row[] = [
     'ignored: traffic to 127.0.0.1',
     async (isBuggy) => {
       const port = await startServerInThread('socket.end()');
-      return { work: payOnce(isBuggy, () => ask(port, 'pay')) };
+      return { usesSockets: true, work: payOnce(isBuggy, () => ask(port, 'pay')) };
     },
   ],
   [
@@ -167,7 +170,10 @@ const SOCKETS: readonly Row[] = [
       const mock = createServer((socket) => socket.once('data', () => socket.end('paid')));
       await once(mock.listen(0, '127.0.0.1'), 'listening');
       onTestFinished(() => void mock.close());
-      return { work: payOnce(isBuggy, () => ask((mock.address() as AddressInfo).port, 'pay')) };
+      return {
+        usesSockets: true,
+        work: payOnce(isBuggy, () => ask((mock.address() as AddressInfo).port, 'pay')),
+      };
     },
   ],
   [
@@ -254,7 +260,7 @@ const KEYS: readonly Row[] = [
   ...(
     [
       ['a missing key with a TTL', 'warns: the key is only a cache', {}],
-      ['a missing key in `cacheKeys`', 'ignored: missing or leftover cache keys', { cacheKeys: ['cart'] }],
+      ['a missing key in `cacheKeys`', 'ignored: missing keys', { cacheKeys: ['cart'] }],
     ] as const
   ).map(
     ([name, verdict, options]): Row => [
@@ -295,6 +301,11 @@ const KEYS: readonly Row[] = [
       }),
     ],
   ),
+  [
+    "a key with the prefix of tidelock's locks",
+    'found: lock:total',
+    (isBuggy) => ({ work: (call) => add(isBuggy, call, 'lock:total') }),
+  ],
   [
     "a key that is named like a queue's",
     'found: bull:mail:total',
@@ -506,6 +517,7 @@ const DATABASES: readonly Row[] = [
       onTestFinished(() => void unknown.socket.destroy());
       return {
         setup,
+        usesSockets: true,
         work: ({ amount }) => query('SELECT 1').then(() => addInSql(isBuggy, unknown.query, amount)),
       };
     },
@@ -517,6 +529,7 @@ const DATABASES: readonly Row[] = [
       const [{ setup }, query] = [await openDatabase(), openPostgresJs()];
       return {
         setup,
+        usesSockets: true,
         async work({ amount }) {
           await query('SELECT 1');
           const unknown = await openUnknownDriver();
@@ -573,6 +586,19 @@ const DATABASES: readonly Row[] = [
     },
   ],
   [
+    'a table that is too large to compare',
+    'always warns: the rows of',
+    async (isBuggy) => {
+      const { query } = await openDatabase();
+      await query(
+        "UPDATE wallet SET at = '2000-01-01'; INSERT INTO wallet SELECT 0 FROM generate_series(1, 2000)",
+      );
+      const inFirstRow: Query = (sql) => query(`${sql} WHERE at < now() - interval '1 day'`);
+      const setup = () => inFirstRow('UPDATE wallet SET balance = 0');
+      return { setup, work: ({ amount }) => addInSql(isBuggy, inFirstRow, amount) };
+    },
+  ],
+  [
     'a column that differs between two runs',
     'always warns: differed between two runs',
     async (isBuggy) => {
@@ -588,13 +614,18 @@ const DATABASES: readonly Row[] = [
 
 /** Returns a line that begins with `found`, `warns` or `passes`. */
 async function findVerdict(section: Section): Promise<string> {
-  const { work, around = (locked) => locked(), waitMs = 5_000, ...options } = section;
+  const { work, around = (locked) => locked(), waitMs = 5_000, usesSockets, ...options } = section;
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   const redis = connect();
   const locks = new Redlock([redis]);
+  const using = async (run: (lock: Lock) => Promise<unknown>) => {
+    if (!usesSockets) return locks.using('it', { waitMs }, run);
+    const id = randomUUID();
+    if (!(await redis.set('it', id, 'EX', 60, 'NX'))) return 423;
+    return run(undefined as never).finally(() => redis.eval(UNLOCK, 1, 'it', id));
+  };
   const clients = [1, 10].map(
-    (amount) => () =>
-      around(() => locks.using('it', { waitMs }, (lock) => work({ redis, amount, lock })), { redis, amount }),
+    (amount) => () => around(() => using((lock) => work({ redis, amount, lock })), { redis, amount }),
   );
   try {
     const { summary } = await explore({

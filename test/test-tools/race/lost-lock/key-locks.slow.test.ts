@@ -151,7 +151,9 @@ it('leaves a key alone beside a tidelock lock', async () => {
   const redis = connect();
   const locks = new Redlock([redis]);
   const call = () => locks.using('it', () => spinLock(redis, () => count(redis), 'wallet'));
-  expect((await explore({ clients: [call, call], ...LOST_LOCK })).summary).toBe('all orders');
+  expect((await explore({ clients: [call, call], ...LOST_LOCK })).summary).toBe(
+    'all orders; ignored a loss of wallet',
+  );
 });
 
 describe('a claim that is never deleted', () => {

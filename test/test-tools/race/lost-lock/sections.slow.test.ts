@@ -61,6 +61,10 @@ it.each([{ faults: [] }, { faults: ['expiry'] }, { faults: ['crash', 'lost lock'
       const account = createAccount(redis, new Redlock([redis]), amount);
       return () => account.using(account.depositFenced);
     });
-    expect((await explore({ clients, faults, sharesMemory: false })).summary).toBe('all orders');
+    expect((await explore({ clients, faults, sharesMemory: false })).summary).toBe(
+      faults.length > 1
+        ? 'all orders; ignored keys that a crash left behind and the values of fencing tokens'
+        : 'all orders',
+    );
   },
 );

@@ -170,7 +170,7 @@ describe('stopAfterSweep', () => {
 
   it('is suggested if a long search ends with the result of its sweep', async () => {
     vi.spyOn(Budget.prototype, 'isExhausted').mockImplementation(function (this: Budget) {
-      return this.scheduleCount > 650;
+      return this.scheduleCount > 620;
     });
     expect((await explore(prepare('exnnncF'))).summary).toMatch(/^survived .*`stopAfterSweep: true`/);
   });

@@ -39,7 +39,9 @@ it("lets a failed call leave the mark of the application's own fence", async () 
         await redis.hset(user, 'status', 'paid');
       }),
   );
-  expect((await explore({ clients, ...LOST_LOCK })).summary).toBe('all orders');
+  expect((await explore({ clients, ...LOST_LOCK })).summary).toBe(
+    'all orders; ignored the values of fencing tokens',
+  );
 });
 
 it('ignores a redisFence that a successful call only enters in some schedules', async () => {
@@ -107,7 +109,7 @@ describe('in a SQL column', async () => {
         clients,
         ...LOST_LOCK,
       });
-      expect(summary).toBe('all orders');
+      expect(summary).toBe(`all orders${isReset ? '; ignored the values of fencing tokens' : ''}`);
     },
   );
 
