@@ -11,7 +11,7 @@ import type { Sandbox } from './schedule/sandbox.ts';
 import type { Budget } from './search/budget.ts';
 
 /** The fraction of the time between the interruption and the timeout that the callers get to finish. */
-const CLEAN_UP_FRACTION = 0.6;
+const CLEAN_UP_FRACTION = 0.5;
 /** How long the next test waits for a call that is still running. */
 const MAX_LEFTOVER_WAIT_MS = 10_000;
 /** Node fires a timer with a longer delay at once. */

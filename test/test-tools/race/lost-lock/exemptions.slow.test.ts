@@ -590,12 +590,14 @@ const DATABASES: readonly Row[] = [
     'always warns: the rows of',
     async (isBuggy) => {
       const { query } = await openDatabase();
-      await query(
-        "UPDATE wallet SET at = '2000-01-01'; INSERT INTO wallet SELECT 0 FROM generate_series(1, 2000)",
-      );
-      const inFirstRow: Query = (sql) => query(`${sql} WHERE at < now() - interval '1 day'`);
-      const setup = () => inFirstRow('UPDATE wallet SET balance = 0');
-      return { setup, work: ({ amount }) => addInSql(isBuggy, inFirstRow, amount) };
+      await query('ALTER TABLE wallet ADD id INT; INSERT INTO wallet (id) SELECT generate_series(1, 2000)');
+      return {
+        setup: () => query('UPDATE wallet SET balance = 0 WHERE id < 3'),
+        async work({ amount }) {
+          for (const ids of isBuggy ? ['1', '2'] : ['1, 2'])
+            await query(`UPDATE wallet SET balance = ${amount} WHERE id IN (${ids})`);
+        },
+      };
     },
   ],
   [
