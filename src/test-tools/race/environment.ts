@@ -119,9 +119,13 @@ export function findRunningTest(): RunningTest | undefined {
   const known = firstCallByTest.get(test);
   const atMs = known?.attempt === attempt ? known.atMs : realDateNow();
   firstCallByTest.set(test, { attempt, atMs });
+  // Vitest's signal stays aborted when it retries a test.
+  const countFailures = () => errors.length + Number(context?.signal?.aborted === true);
+  const failureCount = countFailures();
   return {
     leftMs: Math.min(readTestTimeoutMs(), timeoutMs - (realDateNow() - atMs)),
     onTimeout(listener) {
+      if (countFailures() > failureCount) listener();
       const patches = new Patches();
       context?.signal?.addEventListener('abort', listener);
       patches.onUndo(() => context?.signal?.removeEventListener('abort', listener));

@@ -695,7 +695,7 @@ describe.runIf(hasPostgres)('with a database', () => {
         const own = open();
         await addInSql(false, own.query, amount).finally(own.end);
       };
-      expect(await findVerdict({ setup, work })).toMatch(/^passes: /);
+      expect(await findVerdict({ setup, work, usesSockets: true })).toMatch(/^passes: /);
     },
   );
 
