@@ -112,7 +112,7 @@ export function findRunningTest(): RunningTest | undefined {
   const { test, timeoutMs } = readRunnerState();
   if (test === undefined || test.concurrent) return undefined;
   // Older versions of Vitest don't reveal a test's own timeout.
-  if (test.type !== undefined && (test.type !== 'test' || test.timeout === undefined)) return undefined;
+  if (!('startedAt' in test) && (test.type !== 'test' || test.timeout === undefined)) return undefined;
   const { result, context, errors = [] } = test;
   if (Object.values(result?.hooks ?? {}).includes('run')) return undefined;
   const attempt = `${test.startedAt} ${result?.retryCount} ${result?.repeatCount}`;

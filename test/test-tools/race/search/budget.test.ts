@@ -1,7 +1,7 @@
 /** The default budget counts work, and an incomplete search is visible in CI. */
 import type { Redis } from 'ioredis';
 import { afterEach, expect, it, vi } from 'vitest';
-import { readTestTimeoutMs } from '../../../../src/test-tools/race/environment.ts';
+import { findRunningTest, readTestTimeoutMs } from '../../../../src/test-tools/race/environment.ts';
 import { Budget } from '../../../../src/test-tools/race/search/budget.ts';
 import { warningOf } from '../../../support/race/warning.ts';
 
@@ -32,6 +32,19 @@ it("the essential schedules may use nearly all of the test's timeout, but no mor
 it('reads the timeout of the running test', { timeout: 77_000 }, () => {
   expect(readTestTimeoutMs()).toBeGreaterThanOrEqual(77_000 / 2);
   expect(readTestTimeoutMs()).toBeLessThanOrEqual(77_000);
+});
+
+it('finds a test of Jest that has the default timeout, and notices when it fails', () => {
+  const test = { type: 'test', startedAt: Date.now(), errors: [] as unknown[] };
+  const key = Symbol('JEST_STATE_SYMBOL');
+  Reflect.set(globalThis, key, { currentlyRunningTest: test, testTimeout: 77_000 });
+  const running = findRunningTest();
+  Reflect.deleteProperty(globalThis, key);
+  expect(running?.leftMs).toBeLessThanOrEqual(77_000);
+  const listener = vi.fn();
+  running?.onTimeout(listener);
+  test.errors.push('timeout');
+  expect([listener.mock.calls.length, test.errors.length]).toEqual([1, 1]);
 });
 
 it.each([
