@@ -29,6 +29,14 @@ it("the essential schedules may use nearly all of the test's timeout, but no mor
   expect(budgets.map((each) => each.isExhaustedForEssentials())).toEqual([false, true, true]);
 });
 
+it('a slow search goes on for as long as its next schedule fits', () => {
+  const budget = new Budget({ timeoutMs: 600_000, abortsInMs: 600_000 });
+  const hasTimeFor = vi.spyOn(budget, 'hasTimeFor').mockImplementation((schedules) => schedules <= 1);
+  expect([budget.isExhausted(), budget.isNearTimeout]).toEqual([false, false]);
+  hasTimeFor.mockReturnValue(false);
+  expect([budget.isExhausted(), budget.isNearTimeout]).toEqual([true, true]);
+});
+
 it('reads the timeout of the running test', { timeout: 77_000 }, () => {
   expect(readTestTimeoutMs()).toBeGreaterThanOrEqual(77_000 / 2);
   expect(readTestTimeoutMs()).toBeLessThanOrEqual(77_000);
