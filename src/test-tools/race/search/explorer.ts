@@ -357,16 +357,13 @@ export class Explorer {
     if ('moves' in swept) return this.#removeContextSwitches(swept);
     this.#progress.sweep = swept;
     this.#includeTrailingWork();
-    const { scheduleCount } = runner.budget;
-    const goesOn = !endsSearch(runner, swept);
     let result: Run | SearchCoverage = ONLY_SERIAL_COVERAGE;
-    if (goesOn) result = await this.#exploreInterleavings(search, pairs);
+    if (!endsSearch(runner, swept)) result = await this.#exploreInterleavings(search, pairs);
     else if (swept.mayFailWithoutLoss) result = await this.#exploreWithoutLoss(faultFreeScope);
     if ('moves' in result) return result;
     const bound = Math.max(search.preemptionBound, faultFreeSearch.preemptionBound);
     const isFaultFreeSearchCutShort = swept.mayFailWithoutLoss && bound < FAULT_FREE_PREEMPTION_BOUND;
-    const laterScheduleCount = goesOn ? runner.budget.scheduleCount - scheduleCount : 0;
-    return { ...result, sweep: { ...swept, isFaultFreeSearchCutShort, laterScheduleCount } };
+    return { ...result, sweep: { ...swept, isFaultFreeSearchCutShort } };
   }
 
   /**

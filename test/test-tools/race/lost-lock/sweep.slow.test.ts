@@ -168,11 +168,11 @@ describe('stopAfterSweep', () => {
       expect(await explore({ ...options, sharesMemory: false })).toMatchObject({ isComplete: true });
   });
 
-  it('is suggested if a long search ends with the result of its sweep', async () => {
+  it("isn't advertised in the summary of a long search, which a test may assert", async () => {
     vi.spyOn(Budget.prototype, 'isExhausted').mockImplementation(function (this: Budget) {
       return this.scheduleCount > 620;
     });
-    expect((await explore(prepare('exnnncF'))).summary).toMatch(/^survived .*`stopAfterSweep: true`/);
+    expect((await explore(prepare('exnnncF'))).summary).toMatch(/^survived .* steps$/);
   });
 
   it('must be a boolean', async () => {
