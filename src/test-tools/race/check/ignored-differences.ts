@@ -2,7 +2,7 @@
  * Names the differences that the default check has excused without a warning, for the summary. Correct code has each of them
  * all the time, but each can also be the only sign of a bug.
  */
-import { nameOfWrite } from '../runtime/actor.ts';
+import { nameOfWrite, type Write } from '../runtime/actor.ts';
 import { groupBy } from '../runtime/multiset.ts';
 import type { Difference } from './difference.ts';
 import { listOutcomeValues, type Outcome } from './outcome.ts';
@@ -10,9 +10,8 @@ import type { SerialMatch, SerialOutcomes } from './serial-outcomes.ts';
 
 /** The placeholders that replace values before outcomes are compared. */
 const NAME_BY_PLACEHOLDER = {
-  '<now>': 'timestamps',
-  '<later>': 'timestamps',
   '<time>': 'timestamps',
+  '<job ID>': 'the IDs of jobs',
   '<token>': 'the values of fencing tokens',
 };
 
@@ -24,17 +23,18 @@ export function listIgnoredDifferences(
 ): readonly string[] {
   // The message of a `StaleToken` contains tokens too.
   const values = listOutcomeValues({ ...match.actualOutcome, resultDetails: [] }).join();
-  const isAlwaysExcused =
-    match.excusedDifferences.length > 0 &&
-    serial
-      .compareWithEach(actual)
-      .every((each) => each.differences.length + each.excusedDifferences.length > 0);
+  // A difference only counts if no other serial execution explains the outcome without it.
+  const others = serial.compareWithEach(actual).filter(({ differences }) => differences.length === 0);
+  const listUnavoidable = (list: (match: SerialMatch) => readonly string[]) =>
+    others.some((each) => list(each).length === 0) ? [] : list(match);
   return [
     ...Object.entries(NAME_BY_PLACEHOLDER).flatMap(([text, name]) => (values.includes(text) ? name : [])),
-    ...(isAlwaysExcused ? match.excusedDifferences.map(nameDifference) : []),
-    ...(hasOtherTtl(match) ? ['the length of TTLs'] : []),
+    ...listUnavoidable((each) => each.excusedDifferences.map(nameDifference)),
+    ...listUnavoidable((each) => [
+      ...(hasOtherTtl(each) ? ['the length of TTLs'] : []),
+      ...listReorderedWrites(each),
+    ]),
     ...(hasSeveralJobs(actual) ? ['the order of jobs'] : []),
-    ...listUnorderedWrites(actual),
   ];
 }
 
@@ -62,12 +62,20 @@ function hasSeveralJobs({ data }: Outcome): boolean {
 }
 
 /** A stale `setCount(1)` after `setCount(2)` makes the same calls as a serial execution. */
-function listUnorderedWrites({ writes }: Outcome): readonly string[] {
-  const byName = groupBy(
-    writes.filter(({ kind }) => kind === 'call' || kind === 'message'),
-    (write) => (write.kind === 'message' ? 'messages' : `calls to ${nameOfWrite(write)}`),
+function listReorderedWrites({ actualOutcome, serialOutcome }: SerialMatch): readonly string[] {
+  const serial = groupWritesInOrder(serialOutcome);
+  const join = (writes: readonly Write[] = []) => writes.map(({ text }) => text).join('\n');
+  return [...groupWritesInOrder(actualOutcome)].flatMap(([name, own]) =>
+    join(own) === join(serial.get(name)) ? [] : `the order of ${name}`,
   );
-  return [...byName].flatMap(([name, own]) =>
-    new Set(own.map(({ text }) => text)).size > 1 ? `the order of ${name}` : [],
+}
+
+/** Messages have no `stepIndex`, because they are already in order. */
+function groupWritesInOrder({ writes }: Outcome) {
+  return groupBy(
+    writes
+      .filter(({ kind }) => kind === 'call' || kind === 'message')
+      .sort((a, b) => (a.stepIndex ?? -1) - (b.stepIndex ?? -1)),
+    (write) => (write.kind === 'message' ? 'messages' : `calls to ${nameOfWrite(write)}`),
   );
 }

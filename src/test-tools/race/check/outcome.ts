@@ -70,7 +70,8 @@ export async function captureOutcome(
   // Statements say less than rows do, so they only stand in for rows that couldn't be compared.
   const calls = actors
     .flatMap((actor) => actor.writes)
-    .filter(({ kind }) => kind !== 'query' || !databases.rowsReflectAllWrites);
+    .filter(({ kind }) => kind !== 'query' || !databases.rowsReflectAllWrites)
+    .map((write) => ({ ...write, stepIndex: steps.findIndex((step) => step.write === write) }));
   const refusalKinds = actors.map((actor) => classifyResult(actor, runtime.locks, refused));
   // The reads of a caller that was certainly refused are taken to be only reads.
   const possibleWrites = actors.flatMap(({ possibleWrites: own, index }) =>

@@ -20,6 +20,14 @@ export function maskDatabaseTimes(outcome: Outcome, startMs: number): Outcome {
   );
 }
 
+/** Whether `maskDatabaseTimes` hides a timestamp other than those that the changed rows already contained. */
+export function hasNewDatabaseTime(outcome: Outcome, startMs: number): boolean {
+  const removedRows = outcome.rowChanges.filter(({ countDelta }) => countDelta < 0);
+  const oldValues = new Set(removedRows.flatMap(({ values }) => Object.values(values)));
+  const rest = mapOutcomeValues(outcome, (text) => (oldValues.has(text) ? '' : text));
+  return `${listOutcomeValues(rest)}` !== `${listOutcomeValues(maskDatabaseTimes(rest, startMs))}`;
+}
+
 /**
  * A caller that waits for a lock reads the virtual clock later than it would in a serial execution. This hides, in both
  * outcomes, the timestamps that differ by exactly such a delay.

@@ -81,6 +81,8 @@ export interface Write {
   readonly mayBeHarmless: boolean;
   /** The object in `steps` that was called. If it is set, the write survives another object's rollback. */
   readonly owner?: object | undefined;
+  /** In an outcome, the position of the step that made the call. */
+  readonly stepIndex?: number;
 }
 
 export function isPossibleWrite({ kind }: Write): boolean {

@@ -27,6 +27,8 @@ interface Section extends Partial<ExploreOptions> {
   readonly waitMs?: number;
   /** Uses a lock without timers, which could fire while a slow machine answers on a real socket. */
   readonly usesSockets?: boolean;
+  /** Makes that lock's release throw after a loss, as redlock's does. */
+  readonly checksRelease?: boolean;
   /** Runs under the lock. */
   work(call: Call): Promise<unknown>;
   /** Runs around the lock. */
@@ -39,7 +41,7 @@ type Verdict = `${'found' | 'warns' | 'always warns' | 'ignored'}: ${string}`;
 type Row = readonly [string, Verdict, (isBuggy: boolean) => Section | Promise<Section>];
 type Query = (sql: string) => Promise<unknown>;
 
-const UNLOCK = "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('DEL', KEYS[1]) end";
+const UNLOCK = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end";
 const savedSetTimeout = setTimeout;
 const server = hasPostgres ? await startPostgres() : undefined;
 const address = { host: server?.host ?? '', user: 'postgres', database: 'postgres' };
@@ -68,7 +70,7 @@ async function openDatabase(max = 2) {
     query(
       'UPDATE wallet SET balance = 0; DELETE FROM entry; DELETE FROM lamp; INSERT INTO lamp VALUES (1), (2)',
     );
-  return { query, setup };
+  return { pool, query, setup };
 }
 
 /** This driver doesn't reveal its sockets, so the explorer excuses other traffic to its server. */
@@ -394,6 +396,27 @@ const FAILURES: readonly Row[] = [
     ],
   ),
   [
+    'a failed release after the same change',
+    'warns: The calls make the same change',
+    (isBuggy) => ({
+      work: (call) => add(isBuggy, { ...call, amount: 1 }),
+      usesSockets: true,
+      checksRelease: true,
+    }),
+  ],
+  [
+    'a read that is repeated so often that it seems to be a wait',
+    'always warns: repeats one read more than 100 times',
+    (isBuggy) => ({
+      // These take the lock away before the write. The whole sweep would take 900.
+      schedules: 10,
+      async work(call) {
+        for (let each = 0; each < 110; each++) await call.redis.get('price');
+        await add(isBuggy, call);
+      },
+    }),
+  ],
+  [
     'the reads of a refused caller',
     'ignored: the calls of tickets.getNext',
     (isBuggy) => {
@@ -492,6 +515,20 @@ const DIFFERENCES: readonly Row[] = [
     },
   ],
   [
+    'the ID of a job',
+    'ignored: the IDs of jobs',
+    (isBuggy) => {
+      const queue = new Queue('mail', { connection: connect() as never });
+      return {
+        async work({ redis, amount }) {
+          const place = await redis.rpush('line', amount);
+          const job = await queue.add('serve', {});
+          return { place: isBuggy ? job.id : String(place) };
+        },
+      };
+    },
+  ],
+  [
     'a repeated message',
     'warns: paid',
     (isBuggy) => ({ work: (call) => payOnce(isBuggy, () => call.redis.publish('orders', 'paid'))(call) }),
@@ -551,6 +588,29 @@ const DATABASES: readonly Row[] = [
             await query(`UPDATE lamp SET colour = ${amount} WHERE side IN (${sides})`);
         },
       };
+    },
+  ],
+  [
+    'the victim of a deadlock between two holders',
+    'found: charges',
+    async (isBuggy) => {
+      const { pool, setup } = await openDatabase();
+      const work: Section['work'] = async ({ redis, amount }) => {
+        if (isBuggy) await redis.incr('charges');
+        const client = await pool.connect();
+        try {
+          await client.query('BEGIN');
+          // PostgreSQL picks a victim by timing, so this raises the same error instead of waiting for a row.
+          for (const side of amount === 1 ? [1, 2] : [2, 1])
+            await client.query(`DO $$ BEGIN PERFORM FROM lamp WHERE side = ${side} FOR UPDATE NOWAIT;
+              EXCEPTION WHEN lock_not_available THEN RAISE deadlock_detected; END $$`);
+          await client.query(`UPDATE lamp SET colour = ${amount}`);
+        } finally {
+          // After an error, this rolls back.
+          await client.query('COMMIT').finally(() => client.release());
+        }
+      };
+      return { setup, work };
     },
   ],
   [
@@ -616,7 +676,14 @@ const DATABASES: readonly Row[] = [
 
 /** Returns a line that begins with `found`, `warns` or `passes`. */
 async function findVerdict(section: Section): Promise<string> {
-  const { work, around = (locked) => locked(), waitMs = 5_000, usesSockets, ...options } = section;
+  const {
+    work,
+    around = (locked) => locked(),
+    waitMs = 5_000,
+    usesSockets,
+    checksRelease,
+    ...options
+  } = section;
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   const redis = connect();
   const locks = new Redlock([redis]);
@@ -624,7 +691,9 @@ async function findVerdict(section: Section): Promise<string> {
     if (!usesSockets) return locks.using('it', { waitMs }, run);
     const id = randomUUID();
     if (!(await redis.set('it', id, 'EX', 60, 'NX'))) return 423;
-    return run(undefined as never).finally(() => redis.eval(UNLOCK, 1, 'it', id));
+    return run(undefined as never).finally(async () => {
+      if (!(await redis.eval(UNLOCK, 1, 'it', id)) && checksRelease) await fail();
+    });
   };
   const clients = [1, 10].map(
     (amount) => () => around(() => using((lock) => work({ redis, amount, lock })), { redis, amount }),
@@ -656,6 +725,16 @@ async function checkRow([, expected, create]: Row): Promise<void> {
 }
 
 it.for([...SOCKETS, ...TIMERS, ...KEYS, ...FAILURES, ...DIFFERENCES])('no bug hides behind %s', checkRow);
+
+const mailer = { send: async (_: number) => {} };
+
+it.each<readonly [string, Section]>([
+  ['a TTL', { work: ({ redis, amount }) => redis.set('plan', 'paid', 'EX', 60 * amount) }],
+  ['messages', { work: report(false, (value, redis) => redis.publish('total', String(value))) }],
+  ['calls', { steps: { mailer }, work: report(false, (value) => mailer.send(value)) }],
+])("doesn't list %s as ignored if a serial execution has the same", async (_, section) => {
+  expect(await findVerdict(section)).toMatch(/^passes: [^;]*$/);
+});
 
 describe.runIf(hasPostgres)('with a database', () => {
   it.for(DATABASES)('no bug hides behind %s', checkRow);
@@ -689,13 +768,25 @@ describe.runIf(hasPostgres)('with a database', () => {
       onTestFinished(async () => void (await shared.end()));
       await shared.query('SELECT 1');
       expect(await findVerdict({ setup, work: ({ amount }) => addInSql(false, shared.query, amount) })).toBe(
-        'passes: survived the loss of it at its only step; ignored timestamps',
+        'passes: survived the loss of it at its only step',
       );
       const work: Section['work'] = async ({ amount }) => {
         const own = open();
         await addInSql(false, own.query, amount).finally(own.end);
       };
-      expect(await findVerdict({ setup, work, usesSockets: true })).toMatch(/^passes: /);
+      expect(await findVerdict({ setup, work, usesSockets: true })).toMatch(/^passes: [^;]*$/);
+    },
+  );
+
+  it.each([[[]], [['lost lock']]] as const)(
+    "doesn't list the handshakes of postgres.js as ignored, with the faults %j",
+    async (faults) => {
+      const { setup } = await openDatabase();
+      const sql = postgres(address);
+      onTestFinished(() => sql.end());
+      const work: Section['work'] = ({ amount }) =>
+        sql.begin((tx) => addInSql(false, (text) => tx.unsafe(text), amount));
+      expect(await findVerdict({ setup, work, faults, usesSockets: true })).toMatch(/^passes: [^;]*$/);
     },
   );
 
