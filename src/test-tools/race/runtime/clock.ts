@@ -17,6 +17,8 @@ export interface VirtualTimer extends Timer {
   readonly isInterval?: boolean;
   /** Set for a timer of a Redis client or of tidelock's locks that no call waits for. */
   isHousekeeping?: boolean;
+  /** Set if unrelated code in the process has started the timer while its owner happened to be running. */
+  isUnrelated?: boolean;
   /** Set for every timer of tidelock's locks. */
   readonly isLockTimer?: boolean;
   ref(): void;

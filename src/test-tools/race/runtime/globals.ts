@@ -43,7 +43,9 @@ export function createWorld(runtime: RaceRuntime): World {
       runtime.recordActivity();
       const scope = new AsyncResource('VirtualTimer');
       const fire = () => scope.runInAsyncScope(callback);
-      return runtime.clock.setTimer(actor, fire, actor.resolveTimerDelay(delayMs));
+      const timer = runtime.clock.setTimer(actor, fire, actor.resolveTimerDelay(delayMs));
+      timer.isUnrelated = actor !== runtime.originActor;
+      return timer;
     },
   };
   return world;

@@ -2,6 +2,7 @@
  * One row for each place where the explorer excuses a socket, a timer, a key, a failure or a difference between outcomes. Each
  * plants a bug behind that exemption, which must be found, cause a warning or be named in the summary. Its correct twin must pass.
  */
+import { AsyncResource } from 'node:async_hooks';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectSocket, createServer, type Socket } from 'node:net';
@@ -734,6 +735,11 @@ it.each<readonly [string, Section]>([
   ['calls', { steps: { mailer }, work: report(false, (value) => mailer.send(value)) }],
 ])("doesn't list %s as ignored if a serial execution has the same", async (_, section) => {
   expect(await findVerdict(section)).toMatch(/^passes: [^;]*$/);
+});
+
+it("doesn't list a timer that unrelated code starts while `setup` runs", async () => {
+  const setup = AsyncResource.bind(() => void setTimeout(() => {}, 10_000));
+  expect(await findVerdict({ setup, work: (call) => add(false, call) })).toMatch(/^passes: [^;]*$/);
 });
 
 describe.runIf(hasPostgres)('with a database', () => {
