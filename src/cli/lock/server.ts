@@ -3,6 +3,7 @@
  * necessary, and follows cluster redirections and Sentinel failovers.
  */
 import { fromText, toText } from '../../base/bytes.ts';
+import { warnOfIgnoredInput } from '../../base/input/warning.ts';
 import { ErrorReply, type Reply, Verbatim } from '../../base/reply.ts';
 import { createServerQueries } from '../../client/appendfsync.ts';
 import { createEvaluateOnFormerMaster } from '../../client/former-master.ts';
@@ -214,11 +215,22 @@ export function createLockServers(options: ServerOptions): readonly LockServer[]
   const urls = options.url ?? [process.env.REDIS_URL || 'redis://127.0.0.1:6379'];
   const use = { option: '--url', authWarning: options.authWarning && options.url !== undefined };
   return urls.map((url) => {
+    warnOfDatabaseInQuery(url);
     const group = parseSentinelUrl(url);
     if (group === undefined) return new LockServer(parseServerOption(url, use), options);
     const master = { ...parseServerOption(group.masterUrl, use), displayAddress: group.name };
     return new LockServer(master, options, new Sentinels(group, master, options));
   });
+}
+
+/** Redis clients read `?db=`. Reading it here too would move the lock away from where earlier versions take it. */
+function warnOfDatabaseInQuery(url: string): void {
+  const db = /[?&]db=(\d+)[^@]*$/.exec(url)?.[1];
+  if (Number(db) > 0)
+    warnOfIgnoredInput(
+      `?db=${db} in the URL is ignored, so tidelock doesn't see the locks of an application that uses that database. ` +
+        `Write it as redis://host:port/${db}.`,
+    );
 }
 
 function toPlainValue(reply: Reply): unknown {

@@ -55,6 +55,15 @@ it.each([
   expect([code === 0, stdout, stderr]).toEqual([false, '', expect.stringContaining(message)]);
 });
 
+it.each([
+  ['?db=2', /\?db=2 in the URL is ignored.*:port\/2/],
+  ['?family=4&db=0', /^$/],
+  ['/2', /^$/],
+])('says so if it ignores the database in %s', async (suffix, stderr) => {
+  const result = await cli.run(['lock', 'job', '--url', url + suffix, ...node('')]);
+  expect(result).toMatchObject({ code: 0, stderr: expect.stringMatching(stderr) });
+});
+
 it('with --wait-for-disk, only runs the command after WAITAOF', async () => {
   const durable = await Engine.open({
     dir: createTemporaryDirectory(),
