@@ -25,4 +25,8 @@ const countVisit = (value: string) => async (redis: Redis) => {
 const clients = [countVisit('a'), countVisit('b')];
 const passed = await explore({ clients, faults: ['lost lock'], stopAfterSweep: true });
 console.log(passed.isConclusive); // true
+console.log(passed.summary.startsWith('survived the loss of mutex')); // true
+
+const impossible = new DropIn([new Engine()], { tolerate: { dataLoss: 1 } });
+console.log(await impossible.acquire(['job'], 1_000).catch((error: Error) => error.name)); // RangeError
 process.exit();
