@@ -156,6 +156,24 @@ describe('a peer that stops reading', () => {
     expect(Number(info.mem_clients_normal)).toBeLessThan(MIB);
   });
 
+  it('stays connected while it catches up from below its limit', async () => {
+    const { engine, port } = await startEngine({
+      config: { 'client-output-buffer-limit': 'pubsub 32mb 0 0' },
+    });
+    const client = await openClient(port);
+    const socket = await attachStalledPeer(client, port, 'subscriber');
+    const publish = async () => {
+      expect(engine.call('PUBLISH', 'news', VALUE)).toBe(1);
+      await setImmediate();
+    };
+    while (((await listOutputBytes(client))[0] ?? 0) < 24 * MIB) await publish();
+    for (let round = 0; round < 300; round++) {
+      for (let unread = VALUE.length + 1000; unread > 0; await setImmediate())
+        unread -= (socket.read(Math.min(unread, socket.readableLength)) as Buffer | null)?.length ?? 0;
+      await publish();
+    }
+  });
+
   it('gets all its messages in order when it reads again', async () => {
     const { engine, port } = await startEngine();
     const client = await openClient(port);
