@@ -16,7 +16,7 @@ export interface AclHost extends ClientLineContext {
 interface CheckedRequest {
   readonly argv: readonly ByteString[];
   readonly context: DeniedAttempt['context'];
-  /** The database that a script has selected. Default: the session's. */
+  /** The database that a script or a transaction has selected. Default: the session's. */
   readonly db?: Session['db'];
 }
 

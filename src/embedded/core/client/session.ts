@@ -107,6 +107,8 @@ export interface Transaction {
   hasQueueError: boolean;
   /** Total size of the queued commands. */
   queuedBytes: number;
+  /** The database that a queued SELECT switches to. The commands queued after it need permission for that one. */
+  selectedDb?: Database;
   /**
    * An extra check for connections with their own restrictions. Returns an error to reject a command instead of
    * queueing it.

@@ -103,7 +103,8 @@ export function checkPermissions(
   { command, argv }: { readonly command: Command; readonly argv: readonly ByteString[] },
 ): ErrorReply | undefined {
   const context = session.transaction === undefined ? 'toplevel' : 'multi';
-  const reason = checkAcl(server, session, command, { argv, context });
+  const db = session.transaction?.selectedDb ?? session.db;
+  const reason = checkAcl(server, session, command, { argv, context, db });
   return reason === undefined ? undefined : noPermissionError(server, session, { reason, command });
 }
 
