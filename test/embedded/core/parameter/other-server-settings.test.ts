@@ -9,6 +9,7 @@ import {
   parameterNames,
   parseParameterValue,
 } from '../../../../src/embedded/core/parameter/parameter.ts';
+import { Engine } from '../../../../src/embedded/engine/engine.ts';
 
 const find = (name: string): Parameter => {
   const parameter = findSetting(name);
@@ -67,4 +68,12 @@ describe('settings from other server versions', () => {
     expect(read(name, text)).toEqual({ problem });
     expect(isValueIgnored(find(name), text)).toBe(false);
   });
+});
+
+it.each(['primaryauth', 'primaryuser'])('SLOWLOG hides the value of %s', (name) => {
+  const engine = new Engine({ compat: 'valkey-9.1', config: { 'slowlog-log-slower-than': 0 } });
+  engine.call('CONFIG', 'SET', name, 'secret');
+  expect(JSON.stringify(engine.call('SLOWLOG', 'GET', 1))).toContain(
+    `["CONFIG","SET","${name}","(redacted)"]`,
+  );
 });
