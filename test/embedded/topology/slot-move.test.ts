@@ -49,6 +49,15 @@ describe('cluster.moveSlot()', () => {
     expect(await redis.mget(...KEYS)).toEqual(KEYS);
   });
 
+  it('a key that moves in its last millisecond still expires', async () => {
+    const { cluster, from, to } = await start();
+    from.engine.call('PEXPIRE', '{a}1', 10);
+    cluster.advance(10);
+    await cluster.moveSlot('a', to).finish();
+    cluster.advance(2);
+    expect(to.engine.call('EXISTS', '{a}1')).toBe(0);
+  });
+
   it('cancel() returns the moved keys to the source', async () => {
     const { cluster, from, to } = await start();
     const move = cluster.moveSlot('a', to);
