@@ -163,10 +163,13 @@ export class Loading {
     const source = path ?? writeRdbSync(this.#core);
     // Only data that has just been saved can be dropped without loss.
     const dropData = options.skipsSave || options.keepsExistingKeys ? undefined : () => void this.dropData();
-    this.#reloadWith(() => reloadSnapshot(this.#core, source, { ...options, dropData }), RDB_NOT_LOADED);
+    let hasChangedData = options.skipsSave;
+    // Expired keys and fields are left out without a deletion, so the AOF and the replicas would still have them.
+    const onSkippedExpiredData = () => void (hasChangedData = true);
+    const load = () => reloadSnapshot(this.#core, source, { ...options, dropData, onSkippedExpiredData });
+    this.#reloadWith(load, RDB_NOT_LOADED);
     if (options.skipsSave) this.#files?.snapshot.acceptFile();
-    // Expired keys were left out without a DEL, so the AOF and the replicas would still have them.
-    if (!options.skipsSave && this.lastLoad.keysExpired === 0) return;
+    if (!hasChangedData) return;
     this.#host.dataReplaced();
     this.#core.replication.ifCreated?.dataReplaced();
   }

@@ -15,6 +15,8 @@ export interface ReloadSnapshotOptions extends Partial<ReloadOptions> {
   /** Called if the old data has to make room. Without it, the load fails instead. */
   readonly dropData?: (() => void) | undefined;
   readonly keepsExpired?: boolean;
+  /** Called if keys or hash fields were left out because they had expired. */
+  readonly onSkippedExpiredData?: () => void;
 }
 
 /** Loads a snapshot from a path or a buffer. @throws RdbFileError or ErrorReply */
@@ -28,6 +30,7 @@ export function reloadSnapshot(
   if (typeof source === 'string') readRdbFileSync(source, loader);
   else readRdbBytesSync(source, loader);
   if (options.keepsExistingKeys && !options.replacesExistingKeys && loader.hasConflicts) throw RDB_NOT_LOADED;
+  if (loader.hasSkippedExpiredData) options.onSkippedExpiredData?.();
   return loader.finish({ keepsData: options.keepsExistingKeys === true });
 }
 

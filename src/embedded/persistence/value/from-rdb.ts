@@ -26,6 +26,8 @@ export interface ValueContext {
   readonly fieldNames: StringPool;
   readonly stats: Pick<Stats, 'moduleValueCount'>;
   nowMs(): number;
+  /** Called for each hash field that is left out because it has expired. */
+  readonly onExpiredField?: ((field: ByteString) => void) | undefined;
   /** Called before memory is allocated. It throws if there is no room. */
   readonly reserveHeap?: ((bytes: number) => void) | undefined;
 }
@@ -84,7 +86,7 @@ export function addPart(value: Value, part: RdbCollection, context: ValueContext
       return part.members.every(add) ? undefined : 'a sorted set has a member twice';
     }
     case 'hash': {
-      const pairs = unexpiredPairs(part, context.nowMs());
+      const pairs = unexpiredPairs(part, context);
       if ((value as HashValue).setPairs(pairs, 0, context) * 2 < pairs.length)
         return 'a hash has a field twice';
       setExpiries(value as HashValue, part);
@@ -158,7 +160,7 @@ function compareEntries({ members, scores }: ScoredMembers, a: number, b: number
 }
 
 function hashFromRdb(rdb: RdbHash, context: ValueContext): ValueResult {
-  const pairs = unexpiredPairs(rdb, context.nowMs());
+  const pairs = unexpiredPairs(rdb, context);
   if (pairs.length === 0) return 'empty';
   const limit = context.config['hash-max-listpack-value'];
   const isListpack =
@@ -177,10 +179,13 @@ function setExpiries(hash: HashValue, { pairs, fieldExpiresAtMs = [] }: RdbHash)
 }
 
 /** Returns the field-value pairs, without the fields that have expired. A field lives through its last millisecond. */
-function unexpiredPairs({ pairs, fieldExpiresAtMs }: RdbHash, nowMs: number): ByteString[] {
+function unexpiredPairs({ pairs, fieldExpiresAtMs }: RdbHash, context: ValueContext): ByteString[] {
   if (fieldExpiresAtMs === undefined) return pairs as ByteString[];
-  return pairs.filter((_, at) => {
+  const nowMs = context.nowMs();
+  return pairs.filter((word, at) => {
     const atMs = fieldExpiresAtMs[at >> 1]!;
-    return atMs === 0 || atMs >= nowMs;
+    if (atMs === 0 || atMs >= nowMs) return true;
+    if (at % 2 === 0) context.onExpiredField?.(word);
+    return false;
   });
 }

@@ -9,6 +9,7 @@ import type { RemoteReplica } from './remote-replica.ts';
 export interface SyncSource {
   readonly core: Core;
   readonly stream: ReplicationStream;
+  applyReceivedWrites(): void;
 }
 
 export class FullSync {
@@ -52,6 +53,8 @@ export class FullSync {
     let hasBegun = false;
     const onBegin = (): void => {
       hasBegun = true;
+      // The snapshot will contain the writes that an in-process master has queued here, so the offset must include them.
+      this.#source.applyReceivedWrites();
       stream.feed.markReplicaStart();
       replicas = this.#getWaitingReplicas().filter((replica) => replica.valkeyVersion === valkeyVersion);
       const mark = core.world.randomName(20);
