@@ -406,6 +406,7 @@ it.each([
   ["redis.call('XADD', KEYS[1], 'IDMP', 'p', ARGV[1], '*', 'f', 'v')", '8.6.0'],
   ["redis.call('XADD', KEYS[1], 'IDMPAUTO', 'p', '*', 'f', 'v')", '8.6.0'],
   ["redis.call('ZUNION', 1, KEYS[1], 'AGGREGATE', 'COUNT')", '8.8.0'],
+  ["redis.call('BITOP', 'DIFF', KEYS[1], KEYS[2], KEYS[3])", '8.2.0'],
   ['cjson.decode_array_with_array_mt(true)', '8.4.0'],
 ])('reports that %s requires Redis %s', (call, version) => {
   expect(lintScript(`return ${call}`, { target: 'redis7.4' })).toMatchObject([

@@ -27,7 +27,9 @@ export function commandDocs(command: Command, release: Release | undefined): Rep
     fields.push(bytes('doc_flags'), new SetReply([status(isInternal ? 'syscmd' : 'deprecated')]));
   if (deprecated !== undefined)
     fields.push(bytes('deprecated_since'), bytes(deprecated[0]), bytes('replaced_by'), bytes(deprecated[1]));
-  const args = parseSyntax(command);
+  const args = parseSyntax(command).map((each) =>
+    each.isDocumentedAsString ? { name: each.name, type: 'string' } : each,
+  );
   const history = [...describeAddedArguments(args, release), ...(command.history ?? [])].toSorted(
     (one, other) => one.localeCompare(other, 'en', { numeric: true }),
   );

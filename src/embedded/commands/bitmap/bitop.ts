@@ -54,7 +54,8 @@ export const bitop = command(
     flags: 'write denyoom',
     acl: 'write bitmap slow',
     keys: [keyAt(2, 'OW UPDATE'), keyRange(3, -1, 1, 'RO ACCESS')],
-    syntax: 'operation destkey key@1 ...',
+    syntax:
+      'operation<string>(AND|OR|XOR|NOT|DIFF +8.2.0|DIFF1 +8.2.0|ANDOR +8.2.0|ONE +8.2.0) destkey key@1 ...',
     reply: 'integer',
   },
   (ctx, argv) => {

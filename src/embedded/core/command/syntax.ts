@@ -8,6 +8,7 @@
  *   Valkey version; if there is no Redis version next to it, Redis doesn't have the argument.
  * - A value's type is inferred from its name (see TYPES), or given explicitly: `min<double>`. `@1` is the index of a
  *   key's key specification, if it isn't the first. `addr~ip:port` is displayed as `ip:port`.
+ * - `operation<string>(AND|OR)` is a choice that `COMMAND DOCS` reports as a plain string, as Redis 7.0 does.
  * - `increment!double` states what Redis actually accepts, where its documentation is wrong or silent (see Taken).
  */
 import type { IntroducedIn } from '../../compat/release.ts';
@@ -23,6 +24,8 @@ export type AcceptedValue = 'double' | 'string' | 'positive' | 'nothing' | 'one'
 export interface Argument extends IntroducedIn {
   readonly name: string;
   readonly type: string;
+  /** Set for a choice that `COMMAND DOCS` reports as a plain string. */
+  readonly isDocumentedAsString?: boolean;
   /** The display text, if it differs from the name. */
   readonly display?: string | undefined;
   readonly keySpecIndex?: number | undefined;
@@ -139,6 +142,8 @@ class SyntaxParser {
     if (this.#lexemes[this.#position] === '(') {
       this.#position++;
       const choices = this.#parseChoices();
+      if (given === 'string')
+        return { ...own, type: 'oneof', parts: choices.flat(), isDocumentedAsString: true };
       return { ...own, type: given ?? (choices.length > 1 ? 'oneof' : 'block'), parts: choices.flat() };
     }
     const type = given ?? TYPE_BY_ARG_NAME.get(name) ?? 'string';
