@@ -16,10 +16,13 @@ export const GENERAL_DIFFERENCES = `Two more differences aren't specific to one 
 - Inside \`EXEC\`, a message that a client publishes to itself arrives before the reply. A client that kills its own connection still
   receives the remaining replies.`;
 
+/** Options that `COMMAND DOCS` describes, as a newer server's does, but that tidelock rejects. */
+export const REJECTED_OPTIONS: readonly string[] = ['CLUSTER SETSLOT TIMEOUT', 'CLUSTER SYNCSLOTS'];
+
 export const DIFFERENCES: Readonly<Record<string, string>> = {
   client: 'Inside a transaction, `CLIENT REPLY` applies to the whole transaction.',
   cluster:
-    'Works only on the nodes of a [cluster](cluster.md). Other engines reply that cluster support is disabled.',
+    "Works only on the nodes of a [cluster](cluster.md). Other engines reply that cluster support is disabled. Valkey's `SYNCSLOTS`, and the `TIMEOUT` option of `SETSLOT`, are rejected.",
   command:
     'Command descriptions and `HELP` texts are worded differently. Arguments keep their Redis 7.0 names, whatever `compat` is set to.',
   config:

@@ -4,11 +4,11 @@
  */
 import { readFileSync } from 'node:fs';
 import { commandTable } from '../../src/embedded/commands/table.ts';
-import { type IntroducedIn, includesFeature } from '../../src/embedded/compat/release.ts';
+import type { IntroducedIn } from '../../src/embedded/compat/release.ts';
 import type { Command } from '../../src/embedded/core/command/command.ts';
-import { type Argument, parseSyntax } from '../../src/embedded/core/command/syntax.ts';
-import { DIFFERENCES, GENERAL_DIFFERENCES, INTRODUCTION } from './command-difference.ts';
+import { DIFFERENCES, GENERAL_DIFFERENCES, INTRODUCTION, REJECTED_OPTIONS } from './command-difference.ts';
 import { generatedNotice, joinBlocks, table } from './markdown.ts';
+import { listNewerOptions } from './newer-options.ts';
 
 /** The commands of each group with their subcommands, as listed by COMMAND DOCS in redis-server 7.0.15. */
 type Listing = Readonly<Record<string, Readonly<Record<string, string>>>>;
@@ -27,13 +27,13 @@ export function renderCommandsPage(): string {
     group,
     Object.keys(commands).filter(isThere).map(titleOf).join(' '),
   ]);
-  const missing = [...known].filter((name) => !isThere(name));
+  const missing = ofRedis7.flatMap(([name, subcommands]) => missingParts(name, words(subcommands)));
   const later = groupBy(newer, versionsOf)
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([since, commands]) => [since, commands.map(({ name }) => titleOf(name)).join(' ')]);
-  const options = ofRedis7.flatMap(([name, subcommands]) =>
-    optionsRow(commandTable.get(name), words(subcommands)),
-  );
+  const options = ofRedis7
+    .flatMap(([name, subcommands]) => optionRows(commandTable.get(name), words(subcommands)))
+    .toSorted((a, b) => sortKey(a).localeCompare(sortKey(b), 'en'));
   const differences = Object.entries(DIFFERENCES).map(([name, text]) => [titleOf(name), text]);
   return joinBlocks([
     generatedNotice('the command table and docs/generator/command-difference.ts'),
@@ -47,7 +47,7 @@ export function renderCommandsPage(): string {
     table(['Added in', 'Commands'], later),
     '## Options from newer versions',
     'tidelock also supports these subcommands and options, which were added after Redis 7.0.',
-    table(['Command', 'Subcommands and options'], options),
+    table(['Command', 'Added in', 'Subcommands and options'], options),
     '## Commands that behave differently',
     table(['Command', 'Difference from Redis'], differences),
     GENERAL_DIFFERENCES,
@@ -55,6 +55,8 @@ export function renderCommandsPage(): string {
 }
 
 const byName = (a: Command, b: Command): number => (a.name < b.name ? -1 : 1);
+const sortKey = ([command = '', versions = '']: readonly string[]): string =>
+  `${command.replaceAll('`', '')}  ${versions}`;
 const titleOf = (name: string): string => `\`${name.toUpperCase()}\``;
 
 /** Formats the versions that added a command, such as `7.4, Valkey 9.0`. */
@@ -69,45 +71,24 @@ function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): [
   return keys.map((key) => [key, items.filter((item) => keyOf(item) === key)]);
 }
 
-/** Returns a row if the command's options differ from Redis 7.0, where it has the subcommands in `known`. */
-function optionsRow(command: Command | undefined, known: readonly string[]): readonly string[][] {
+/** Lists a command of Redis 7.0 if tidelock lacks it, or else the subcommands that tidelock lacks. */
+function missingParts(name: string, subcommands: readonly string[]): readonly string[] {
+  const command = commandTable.get(name);
+  if (command === undefined) return [name];
+  return subcommands.filter((each) => !command.subcommandNamed?.has(each)).map((each) => `${name} ${each}`);
+}
+
+/** Returns a row for each version that added something to a command, which has the subcommands in `known` in Redis 7.0. */
+function optionRows(command: Command | undefined, known: readonly string[]): readonly string[][] {
   if (command === undefined) return [];
-  const missing = known.filter((each) => !command.subcommandNamed?.has(each));
-  const notes = [
-    ...additions(command, known),
-    ...(missing.length > 0 ? [`Not supported: ${missing.map(titleOf).join(', ')}.`] : []),
-  ];
-  return notes.length === 0 ? [] : [[titleOf(command.name), notes.join(' ')]];
-}
-
-/** Lists the newer subcommands and options by version, such as `Added in 7.2: SETINFO, KILL with MAXAGE.` */
-function additions(command: Command, known: readonly string[]): readonly string[] {
-  const optionsOf = (row: Command, subcommand: string) =>
-    laterOptions(parseSyntax(row)).map(({ token, name, ...origin }) => ({
-      since: versionsOf(origin),
-      subcommand,
-      word: `\`${token ?? name}\``,
-    }));
-  const added = [
-    ...optionsOf(command, ''),
-    ...(command.subcommands ?? []).flatMap((each) =>
-      known.includes(each.name)
-        ? optionsOf(each, each.name)
-        : [{ since: versionsOf(each), subcommand: '', word: titleOf(each.name) }],
-    ),
-  ];
-  return groupBy(added, ({ since }) => since).map(([since, ofVersion]) => {
-    const lists = groupBy(ofVersion, ({ subcommand }) => subcommand).map(([subcommand, all]) => {
-      const list = [...new Set(all.map(({ word }) => word))].join(' ');
-      return subcommand === '' ? list : `${titleOf(subcommand)} with ${list}`;
-    });
-    return `Added in ${since}: ${lists.join(', ')}.`;
-  });
-}
-
-/** Lists the arguments that were added after Redis 7.0, without the arguments nested in them. */
-function laterOptions(args: readonly Argument[]): readonly Argument[] {
-  return args.flatMap((each) =>
-    includesFeature({ product: 'redis', version: [7, 0] }, each) ? laterOptions(each.parts ?? []) : [each],
+  const options = listNewerOptions(command, known).filter(
+    (option) => !REJECTED_OPTIONS.includes(`${option.command} ${option.keywords}`),
+  );
+  return groupBy(options, (option) => option.command).flatMap(([name, ofCommand]) =>
+    groupBy(ofCommand, ({ origin }) => versionsOf(origin)).map(([versions, ofVersion]) => [
+      titleOf(name),
+      versions,
+      ofVersion.map(({ keywords }) => titleOf(keywords)).join(' '),
+    ]),
   );
 }
