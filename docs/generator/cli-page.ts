@@ -1,7 +1,7 @@
 /** Renders docs/reference/cli.md from the commands, options and help texts of the `tidelock` command. */
 import type { Argument, Command, Option } from 'commander';
 import { createProgram } from '../../src/cli/program.ts';
-import { code, fence, generatedNotice, joinBlocks, slugify, table } from './markdown.ts';
+import { code, fence, generatedNotice, joinBlocks, sentence, slugify, table } from './markdown.ts';
 import { OptionTables } from './option-tables.ts';
 
 const INTRODUCTION = `This page lists every \`tidelock\` command with its arguments, options and examples. To see the same in a terminal, run
@@ -71,12 +71,19 @@ function rowOf(name: string, item: Argument | Option): readonly string[] {
   const described = item.defaultValueDescription ?? writtenDefault;
   const isRequired = 'mandatory' in item && item.mandatory;
   const choices = item.argChoices ? ` One of ${item.argChoices.map(code).join(', ')}.` : '';
+  const shownDefault = described ?? value;
+  // A description that starts with the default value lists the values, which must keep their spelling.
+  const [firstWord] = /^\w+/.exec(item.description) ?? [];
+  const text = prose(item.description.replace(written, ''));
   return [
     code(name),
-    isRequired ? 'Required' : described === undefined ? value && code(value) : prose(described),
-    `${sentence(prose(item.description.replace(written, '')))}${choices}`,
+    isRequired ? 'Required' : isLiteral(shownDefault) ? code(shownDefault) : prose(shownDefault),
+    `${sentence(firstWord === shownDefault ? text.replace(firstWord, code) : text)}${choices}`,
   ];
 }
+
+/** Whether a default is a value that you can pass, as opposed to a phrase such as "no limit". */
+const isLiteral = (text: string): boolean => /^\S+$/.test(text) && text !== 'none';
 
 /** Converts the text that `--help` prints after the options. Indented lines are examples or lists, and become code blocks. */
 function notesOf(command: Command): readonly string[] {
@@ -95,18 +102,13 @@ function notesOf(command: Command): readonly string[] {
   });
 }
 
-/** Marks up plain text: options and environment variables become code, and paths in docs/ become links. */
+/** Marks up plain text: commands, URLs, options and environment variables become code, and paths in docs/ become links. */
 function prose(text: string): string {
   const tokens =
-    /`[^`]*`|(?<![\w-])--[a-z][\w-]*(?: \d+\b)?|\b[A-Z]+(?:_[A-Z]+)+\b|\bdocs\/[\w/-]+\.md(?:#[\w-]+)?|[<*\\]/g;
+    /`[^`]*`|npm install [\w -]+$|redis-cli --\w+|--- @include \S+|\b(?:redis[\w+]*|unix):\/\/\S*[^\s,;.)]|(?<![\w-])--[a-z][\w-]*(?: \d+\b)?|\b[A-Z]+(?:_[A-Z]+)+\b|\bdocs\/[\w/-]+\.md(?:#[\w-]+)?|[<*\\]/g;
   return text.replace(tokens, (token) => {
     if (token.startsWith('`')) return token;
     if (token.startsWith('docs/')) return `[${token}](../${token.slice('docs/'.length)})`;
     return token.length === 1 ? `\\${token}` : code(token);
   });
-}
-
-function sentence(text: string): string {
-  const capitalized = text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase());
-  return /[.?]$|^$/.test(text) ? capitalized : `${capitalized}.`;
 }

@@ -14,6 +14,12 @@ export function code(text: string): string {
   return text.includes('`') ? `\`\` ${text} \`\`` : `\`${text}\``;
 }
 
+/** Starts a phrase with a capital letter, unless its first word is a name such as `maxTtlMs`, and ends it with a full stop. */
+export function sentence(text: string): string {
+  const capitalized = text.replace(/^[a-z](?=[a-z'-]*[ ,])/, (letter) => letter.toUpperCase());
+  return /[.?]$|^$/.test(text) ? capitalized : `${capitalized}.`;
+}
+
 export function fence(language: string, text: string): string {
   return `\`\`\`${language}\n${text}\n\`\`\``;
 }

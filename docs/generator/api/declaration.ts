@@ -6,20 +6,24 @@ import {
   ReflectionKind,
   type SignatureReflection,
   type SomeType,
-  type TypeParameterReflection,
 } from 'typedoc';
-import { code, fence } from '../markdown.ts';
+import { code, fence, sentence } from '../markdown.ts';
 import type { OptionTables } from '../option-tables.ts';
 import { isError, isOtherName, mentionedBy, shownMembersOf, typeOf, typesIn } from './model.ts';
+import {
+  MAX_LINE_LENGTH,
+  parameterName,
+  signatureLine,
+  signatureText,
+  typeParametersText,
+  typeText,
+} from './type-text.ts';
 
 /** Returns the address of a declaration's section, or undefined if it has none. */
 export type FindLink = (declaration: DeclarationReflection) => string | undefined;
 
-/** Longer signatures and unions are printed on several lines. */
-const MAX_LINE_LENGTH = 90;
-
-/** The class names with which a `@throws` tag starts. */
-const ERROR_NAMES = /(?<=^(?:\w+(?:, | or ))*)(?!The\b)[A-Z]\w+/g;
+/** The class names with which a `@throws` tag starts: `Error`, and names of several words, unlike "The" or "Any". */
+const ERROR_NAMES = /(?<=^(?:\w+(?:, | or ))*)(?:Error\b|(?:[A-Z][a-z]+){2,})/g;
 
 /** Matches up to the first full stop that ends a word outside a code span. */
 const FIRST_SENTENCE = /^(?:`[^`]*`|[^`])*?\.(?= |$)/;
@@ -52,13 +56,16 @@ export function describe(
   if (signatures.length > 0 && !declaration.kindOf(ReflectionKind.TypeAlias | ReflectionKind.Interface))
     return describeFunction(declaration, findLink);
   const definition = definitionOf(declaration);
-  const properties = isOtherName(declaration) ? [] : propertyTable(declaration, findLink, tables);
+  // Without descriptions, a table would only repeat the definition.
+  const isRepetition = definition !== '' && !propertiesOf(declaration).some(commentOf);
+  const properties =
+    isOtherName(declaration) || isRepetition ? [] : propertyTable(declaration, findLink, tables);
   const findNewLink: FindLink = (target) => {
     const link = findLink(target);
     return properties.some((block) => block.includes(`](${link})`)) ? undefined : link;
   };
   return [
-    summaryOf(comment),
+    deprecation(comment).length > 0 ? '' : summaryOf(comment),
     definition && fence('ts', definition),
     ...tagsOf(comment),
     ...properties,
@@ -67,27 +74,46 @@ export function describe(
   ];
 }
 
-/** Returns the first sentence of a minor type's description, and its deprecation. */
+/** Returns the first sentence of a minor type's description, or its deprecation. */
 export function describeBriefly({ comment }: DeclarationReflection): readonly string[] {
   const [paragraph = ''] = summaryOf(comment).split('\n\n');
-  const [sentence = oneLine(paragraph)] = FIRST_SENTENCE.exec(oneLine(paragraph)) ?? [];
-  return [[sentence, ...deprecation(comment)].join(' ')];
+  const [first = oneLine(paragraph)] = FIRST_SENTENCE.exec(oneLine(paragraph)) ?? [];
+  return [deprecation(comment)[0] ?? first];
 }
 
 export function describeFunction(declaration: DeclarationReflection, findLink: FindLink): readonly string[] {
-  const signatures = declaration.signatures ?? [];
+  const name = nameOfCall(declaration);
+  return [
+    ...groupOverloads(declaration.signatures ?? []).flatMap((group) => describeOverloads(name, group)),
+    seeAlso(declaration, findLink),
+  ];
+}
+
+/** Groups the overloads that share a description. The group with the longest one is the usual form, and comes first. */
+function groupOverloads(
+  signatures: readonly SignatureReflection[],
+): readonly (readonly SignatureReflection[])[] {
+  const groups = new Map<string, SignatureReflection[]>();
+  let summary = signatures.map(({ comment }) => summaryOf(comment)).find((text) => text !== '') ?? '';
+  for (const signature of signatures) {
+    summary = summaryOf(signature.comment) || summary;
+    groups.set(summary, [...(groups.get(summary) ?? []), signature]);
+  }
+  return [...groups].toSorted(([a], [b]) => b.length - a.length).map(([, group]) => group);
+}
+
+function describeOverloads(name: string, signatures: readonly SignatureReflection[]): readonly string[] {
   const comments = signatures.map(({ comment }) => comment);
   const parameters = signatures
     .flatMap(({ parameters = [] }) => parameters)
     .filter(({ comment }) => summaryOf(comment) !== '')
-    .map(({ name, comment }) => `- ${code(name)}: ${oneLine(summaryOf(comment))}`);
+    .map((each) => `- ${code(parameterName(each))}: ${sentence(oneLine(summaryOf(each.comment)))}`);
   const unique = (blocks: readonly string[]): string[] => [...new Set(blocks)];
   return [
-    fence('ts', signatures.map((each) => signatureText(nameOfCall(declaration), each)).join('\n')),
+    fence('ts', signatures.map((each) => signatureText(name, each)).join('\n')),
     ...unique(comments.map(summaryOf)),
     unique(parameters).join('\n'),
     ...unique(comments.flatMap(tagsOf)),
-    seeAlso(declaration, findLink),
   ];
 }
 
@@ -97,26 +123,6 @@ function nameOfCall(declaration: DeclarationReflection): string {
   if (declaration.kindOf(ReflectionKind.Function)) return `function ${name}`;
   return `${flags.isStatic ? 'static ' : ''}${symbolName(name)}${flags.isOptional ? '?' : ''}`;
 }
-
-function signatureText(name: string, signature: SignatureReflection): string {
-  const parameters = (signature.parameters ?? []).map(({ name, flags, type, defaultValue }) => {
-    const isOptional = flags.isOptional || defaultValue !== undefined;
-    const shownName = name === '__namedParameters' ? 'options' : name;
-    return `${flags.isRest ? '...' : ''}${shownName}${isOptional ? '?' : ''}: ${typeText(type)}`;
-  });
-  const start = `${name}${typeParametersText(signature.typeParameters)}(`;
-  const end = name.startsWith('new ') ? ')' : `): ${typeText(signature.type)}`;
-  const line = `${start}${parameters.join(', ')}${end}`;
-  if (line.length <= MAX_LINE_LENGTH || parameters.length === 0) return line;
-  return [start, ...parameters.map((parameter) => `  ${parameter},`), end].join('\n');
-}
-
-function typeParametersText(parameters: readonly TypeParameterReflection[] = []): string {
-  const texts = parameters.map(({ name, type }) => (type ? `${name} extends ${typeText(type)}` : name));
-  return texts.length === 0 ? '' : `<${texts.join(', ')}>`;
-}
-
-const typeText = (type: SomeType | undefined): string => (type?.toString() ?? 'unknown').replaceAll('"', "'");
 
 /** Returns the TypeScript that defines a variable, a type alias or a callable type. A table describes the other types. */
 function definitionOf(declaration: DeclarationReflection): string {
@@ -162,12 +168,11 @@ function propertyTable(
     const comment = commentOf(property);
     const [defaultValue = ''] = tagTexts(comment, '@defaultValue');
     const [signature] = signatures ?? [];
-    const notes = [...deprecation(comment), summaryOf(comment)];
     return [
       code(`${flags.isStatic ? 'static ' : ''}${name}${flags.isOptional && !isOptions ? '?' : ''}`),
-      signature ? code(oneLine(signatureText('', signature))) : typeCell(typeOf(property), findLink),
+      signature ? code(signatureLine('', signature)) : typeCell(typeOf(property), findLink),
       isOptions && !flags.isOptional ? 'Required' : defaultCell(defaultValue),
-      notes.join(' ').trim(),
+      deprecation(comment)[0] ?? summaryOf(comment),
     ];
   });
   return tables.render(
@@ -198,7 +203,7 @@ function seeAlso(declaration: DeclarationReflection, findLink: FindLink): string
 
 function tagsOf(comment: Comment | undefined): readonly string[] {
   const errors = tagTexts(comment, '@throws').map(
-    (text) => `- ${oneLine(text).replace(ERROR_NAMES, '`$&`')}`,
+    (text) => `- ${sentence(oneLine(text).replace(ERROR_NAMES, '`$&`'))}`,
   );
   return [
     ...deprecation(comment),
@@ -216,7 +221,7 @@ const deprecation = (comment: Comment | undefined): readonly string[] =>
 function defaultCell(text: string): string {
   const [, fenced] = /^```\w*\n([\s\S]*?)\n```$/.exec(text) ?? [];
   if (fenced === undefined) return text;
-  return /^(none\b|\w[\w,.]* [a-z(])/i.test(fenced) ? fenced : code(fenced);
+  return /^(none\b|never$|\w[\w,.]* [\w(])/i.test(fenced) ? fenced : code(fenced);
 }
 
 const oneLine = (text: string): string => text.replace(/\s*\n\s*/g, ' ');

@@ -14,7 +14,7 @@ const UNEXPORTED = '<internal>';
 
 /** Members that are in the published types, but that only other parts of tidelock call. */
 const INTERNAL_MEMBERS =
-  /^(Servers\.(addEntrance|connect\w*|pathTo\w*)|ReplicaSetNode\.(lead|follow|updateLink)|SlotMove\.constructor)$/;
+  /^(Servers\.(addEntrance|connect\w*|pathTo\w*)|ReplicaSetNode\.(lead|follow|updateLink|hello)|(SlotMove|Lock4)\.constructor)$/;
 
 export async function readProject(): Promise<ProjectReflection> {
   const options = fileURLToPath(new URL('../../../typedoc.json', import.meta.url));
@@ -23,13 +23,13 @@ export async function readProject(): Promise<ProjectReflection> {
   return project;
 }
 
-/** Lists what a module exports, except for re-exports of other entry points and of other packages. */
+/** Lists what a module exports, except for re-exports of other entry points and packages, and namespaces of aliases. */
 export function exportsOf(project: ProjectReflection, module: string): readonly DeclarationReflection[] {
   const entry = project.children?.find(({ name }) => name === module);
   if (entry === undefined) throw new Error(`src/${module}.ts is not an entry point in typedoc.json`);
   return (entry.children ?? []).filter(
     (child) =>
-      !child.kindOf(ReflectionKind.Module | ReflectionKind.Reference) &&
+      !child.kindOf(ReflectionKind.Module | ReflectionKind.Namespace | ReflectionKind.Reference) &&
       !(child.type?.type === 'reference' && child.type.package === module),
   );
 }
@@ -101,11 +101,14 @@ export function typesIn(declaration: DeclarationReflection): readonly (SomeType 
   return [typeOf(declaration), ...ofSignatures];
 }
 
-/** Whether users call a constructor. They don't construct errors, or objects that need tidelock's internal parts. */
+/** Whether users call a constructor. They don't construct errors, or objects that need undocumented internal parts. */
 function isPublicConstructor(member: DeclarationReflection, owner: DeclarationReflection): boolean {
   const isInternalPart = (each: DeclarationReflection): boolean =>
     isUnexported(each) && !each.kindOf(ReflectionKind.TypeAlias) && !each.name.endsWith('Options');
-  return !isError(owner) && !mentionedBy(typesIn(member)).some(isInternalPart);
+  const hasDocumentedParameter = member.signatures?.some(({ parameters }) =>
+    parameters?.some(({ comment }) => comment),
+  );
+  return !isError(owner) && (hasDocumentedParameter || !mentionedBy(typesIn(member)).some(isInternalPart));
 }
 
 /** Lists the members that a page shows. */

@@ -42,8 +42,9 @@ export const API_PAGES: readonly ApiPage[] = [
       'master with replicas and sentinels. For an introduction, read the [engine guide](../embedded/engine.md).',
     modules: ['index'],
     minorTypes: `
-      Address CallReply ClusterAddress CommandName DroppedData Endpoint EngineConnection FunctionHits
-      IoredisCluster MasterConfig NodeAddress NodeRedisCluster Replies ServerHost Word
+      CallReply ClusterAddress CommandName DroppedData Endpoint EngineConnection FunctionHits
+      IoredisCluster NodeAddress NodeRedisCluster NodeRedisSentinelOptions Replies SentinelClientOptions
+      ServerHost Snapshot SocketlessOptions Word
     `,
     main: [
       'Engine',
@@ -69,20 +70,21 @@ export const API_PAGES: readonly ApiPage[] = [
       '[guide to locks](../locks/locks.md).',
     modules: ['redlock'],
     minorTypes: `
-      BunClient EmbeddedEngine GlideClient LockProvider LockSpan NodeRedisClient OpenTelemetryApi TelemetryMeter
+      BunClient EmbeddedEngine EvalClient GlideClient LockEvents LockProvider LockSpan NodeRedisClient OpenTelemetryApi TelemetryMeter
       TelemetrySpan TelemetryTracer TelemetryValue TypedScript Uninferred Unsubscribe UpstashClient
     `,
     main: ['Redlock', 'LockOptions', 'RedlockOptions', 'Lock', 'LockUnavailable', 'LockLost'],
   },
   {
     file: 'node-redlock.md',
-    title: 'Drop-in for redlock API',
+    title: 'API of the drop-in for redlock',
     introduction:
       'The `tidelock/node-redlock` entry point has the API of the `redlock` package. For an introduction, read the\n' +
-      '[migration guide](../migration/redlock.md).',
+      '[migration guide](../migration/redlock.md). As in redlock 4, `Redlock.Lock` and `Redlock.LockError` are the classes\n' +
+      '[`Lock4`](#lock4) and [`LockError`](#lockerror).',
     modules: ['node-redlock'],
     minorTypes: `
-      Callback CallbackClient ClientExecutionResult FullSettings LegacyCallback LockOwner
+      Callback CallbackClient ClientExecutionResult FullSettings LockOwner Scripts
     `,
     main: ['Redlock', 'Settings', 'Lock', 'ExecutionError'],
   },
@@ -105,8 +107,9 @@ export const API_PAGES: readonly ApiPage[] = [
     minorTypes: `
       AssumptionName CheckedRun CheckedViolation ClientDoor CompletePlan CompleteReplay EnginePool
       ExploreFinding FastCheckApi Finding GuaranteeResult GuaranteeTally History JudgedRun JudgedViolation
-      KnownLibrary LabEvent LibraryTally PortContext PortDoor Progress PromiseName PromiseResult PromiseTally
+      KnownLibrary LabEvent LibraryTally LinkTarget NodeTarget PortContext PortDoor Progress PromiseName PromiseResult PromiseTally
       Replay ReplayCommand RunHeader Safeguards ShrinkResult StillFails StoryLine Tally TestRunner
+      WithDuration WithStartTime
     `,
     main: [
       'lockSafetySuite',
@@ -162,7 +165,7 @@ export const API_PAGES: readonly ApiPage[] = [
     introduction: TESTING,
     modules: ['register', 'vitest', 'jest', 'ioredis', 'redis'],
     minorTypes: `
-      VitePlugin
+      StartedCluster StartedReplicaSet VitePlugin
     `,
     main: ['Servers', 'ServersOptions', 'StopOptions', 'ExtraOptions'],
     omitsVariables: true,

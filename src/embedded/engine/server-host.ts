@@ -15,6 +15,7 @@ export interface PortListener {
   close(): Promise<void>;
 }
 
+/** Creates the servers of a cluster or replica set, so that the lab can put them on its simulated network. */
 export interface ServerHost {
   /** Creates an empty engine. */
   newEngine(options: Pick<EngineOptions, 'world' | 'password' | 'config' | 'compat'>): Engine;

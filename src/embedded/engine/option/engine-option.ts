@@ -43,7 +43,8 @@ export interface EngineOptions {
   /** The password that clients must send with `AUTH`. Without it, no authentication is required. */
   readonly password?: string;
   /**
-   * Server settings, by their names in redis.conf. It accepts everything that `CONFIG SET` can change.
+   * Server settings, by their names in redis.conf. It accepts those that `CONFIG SET` can change, except for ports and
+   * persistence, which you pass to `listen` and `Engine.open`.
    *
    * @example
    * ```ts

@@ -11,15 +11,19 @@ import type { LinkQuality } from '../network/link.ts';
 /** The name of a machine: `c1` is a client, `i1` an instance. */
 export type NodeName = string;
 
+/** The start of a fault, as `atMs`, in milliseconds from the start of the run. */
 interface WithStartTime {
   readonly atMs: number;
 }
+/** The start of a fault, and its duration, as `forMs`. */
 interface WithDuration extends WithStartTime {
   readonly forMs: number;
 }
+/** The machine that a fault affects, as `node`. */
 interface NodeTarget {
   readonly node: NodeName;
 }
+/** The link that a fault affects, between a `client` and an `instance`. */
 interface LinkTarget {
   readonly client: NodeName;
   readonly instance: NodeName;
@@ -72,27 +76,32 @@ export type Fault =
 /** The `kind` of a {@link Fault}, such as `'pause'` or `'partition'`. */
 export type FaultKind = Fault['kind'];
 
-/** A behaviour that a simulated client shows in some of its rounds. */
+/**
+ * A behaviour that a simulated client shows in some of its rounds. Those that your library lacks are left out.
+ *
+ * - `'extends'`: the client extends its lock.
+ * - `'overruns'`: it keeps working after the lock's TTL has passed.
+ * - `'releasesTwice'`: it releases the lock a second time.
+ * - `'abandons'`: it never releases the lock, as after a crash.
+ * - `'aborts'`: it cancels an acquisition with an `AbortSignal`.
+ * - `'uses'`: it calls `using`, so that the library renews the lock.
+ * - `'joins'`: it requests two resources together.
+ * - `'nests'`: it acquires a second lock while holding one.
+ * - `'schedules'`: it calls `runOnce`, with the TTL as the period.
+ * - `'leads'`: it joins a leader election, and resigns after one term.
+ * - `'transfers'`: it transfers its lock, or adopts the latest ticket. Tickets are delivered repeatedly.
+ */
 export type ClientBehaviour =
   | 'extends'
-  /** The client keeps working after the lock's TTL has passed. */
   | 'overruns'
   | 'releasesTwice'
-  /** The client never releases the lock, as after a crash. */
   | 'abandons'
-  /** The client cancels an acquisition with an AbortSignal. */
   | 'aborts'
-  /** The client calls `using`, if the library has it, so that the library renews the lock. */
   | 'uses'
-  /** The client requests two resources together, if the library supports it. */
   | 'joins'
-  /** The client acquires a second lock while holding one. */
   | 'nests'
-  /** The client calls `runOnce`, if the library has it, with the TTL as the period. */
   | 'schedules'
-  /** The client joins a leader election, if the library has one, and resigns after one term. */
   | 'leads'
-  /** The client transfers its lock, or adopts the latest ticket, if the library can. Tickets are delivered repeatedly. */
   | 'transfers';
 
 export const CLIENT_BEHAVIOURS: readonly ClientBehaviour[] = [
@@ -117,7 +126,7 @@ export type OptionalBehaviour = 'joins' | 'nests' | 'schedules' | 'leads' | 'tra
  * lock.
  *
  * The properties that are named after a {@link ClientBehaviour}, such as `extends`, each give the fraction of rounds, from 0 to 1,
- * that have that habit.
+ * in which a client behaves that way.
  */
 export interface Workload
   extends Readonly<Record<Exclude<ClientBehaviour, OptionalBehaviour>, number>>,
