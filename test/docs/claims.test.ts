@@ -20,8 +20,10 @@ it('each sample in the Lua-to-Redis conversion table of scripting.md returns the
     ...readProjectFile('docs/script-tools/scripting.md').matchAll(/^\| `(return .+?)` \| `(.+?)` \|/gm),
   ];
   expect(rows).not.toEqual([]);
+  const engine = new Engine();
+  engine.call('HSET', 'user:1', 'name', 'Ada');
   for (const [, script = '', reply = ''] of rows)
-    expect(new Engine().eval(script), script).toEqual(JSON.parse(reply));
+    expect(engine.eval(script), script).toEqual(JSON.parse(reply));
 });
 
 it('a lock has the documented default TTL', async () => {
