@@ -65,6 +65,14 @@ export class EffectStream {
     });
   }
 
+  /**
+   * Records the deletion of an expired key or field. It ignores redis.set_repl, because a replica never deletes them
+   * itself (propagateDeletion in Redis).
+   */
+  recordExpiry(db: number, argv: readonly ByteString[]): void {
+    if (this.#listeners.length > 0) this.#queueEffect({ db, argv, only: undefined });
+  }
+
   /** Records an effect that the append-only file does not need, such as a published message. */
   recordForReplicas(db: number, argv: readonly ByteString[]): void {
     if (this.#listeners.length === 0 || this.propagationTarget === 'none' || this.propagationTarget === 'aof')

@@ -41,7 +41,7 @@ export function purgeExpiredFields(
       : removeExpiredNamedFields(hash, only, keyspace.nowMs());
   if (fields.length === 0) return true;
   host.fieldExpiry.expiredFields += fields.length;
-  effects.record(db.index, [bytes('HDEL'), key, ...fields]);
+  effects.recordExpiry(db.index, [bytes('HDEL'), key, ...fields]);
   const isLeft = hash.size > 0 || keepsEmptyHash;
   if (!isLeft) db.delete(key);
   keyspace.keyModified(db, key, false);

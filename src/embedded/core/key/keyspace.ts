@@ -177,7 +177,7 @@ export class Keyspace implements DatabaseHost<Database> {
   keyExpired(db: Database, key: ByteString): void {
     const { config, effects, executor, stats } = this.#host;
     stats.expiredKeys++;
-    effects.record(db.index, [deletionCommand(config['lazyfree-lazy-expire']), key]);
+    effects.recordExpiry(db.index, [deletionCommand(config['lazyfree-lazy-expire']), key]);
     if (!executor.isRunning) effects.flush();
     this.keyModified(db, key, false);
     this.notify('x', 'expired', key, db);
