@@ -475,8 +475,9 @@ export class Engine {
 
   /**
    * Replaces the data, settings and scripts with those of a snapshot. You can restore a snapshot any number of times.
-   * Clients stay connected, and keys that they `WATCH` count as modified. An engine with a data directory keeps its own
-   * `dir`, `save`, `appendfsync` and file names if the snapshot comes from another directory, or from memory.
+   * Clients stay connected, and keys that they `WATCH` count as modified. The engine keeps its address and its role as
+   * master or replica. An engine with a data directory keeps its own `dir`, `save`, `appendfsync` and file names if the
+   * snapshot comes from another directory, or from memory.
    *
    * @throws {@link CommandError} with the code `OOM` if there isn't enough memory. The engine is then unchanged.
    * @example

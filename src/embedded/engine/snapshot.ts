@@ -64,7 +64,10 @@ export function copyInto(copy: Core, original: Core): void {
 /** Implements `Engine.restore`. @throws CommandError OOM if there isn't enough memory */
 export function restoreInto(core: Core, contents: Core): void {
   const { runId } = core.identity;
+  // These describe the engine's open ports and its link to a master, which a restore doesn't change.
+  const { port, 'tls-port': tlsPort, bind, unixsocket, replicaof } = core.config;
   copyInto(core, contents);
+  Object.assign(core.config, { port, 'tls-port': tlsPort, bind, unixsocket, replicaof });
   // Without scripts, the snapshot predates any lock, so its data doesn't name its run ID. Going back to that ID after a
   // restart would make lock clients take the rollback between two tests for a second restart.
   if (core.origin === contents.origin && !hasScripts(contents)) core.identity.runId = runId;
