@@ -57,6 +57,10 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
       '../embedded/persistence/lock/takeover/main.ts',
       'two engines on one directory, paused and killed at every step',
     ],
+    replication: [
+      '../embedded/replication/walk/main.ts',
+      "a random walk through writes and faults: every replica ends with its master's data",
+    ],
     races: ['race-main.ts', 'the race explorer, compared with brute force on generated programs'],
     'race-applications': ['race-applications.ts', 'the race explorer, on racy and fixed applications'],
     crash: [

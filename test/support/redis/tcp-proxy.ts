@@ -9,9 +9,16 @@ export class TcpProxy {
       this.#textToDrop = undefined;
       client.destroy();
     });
+    server.on('data', (bytes) => {
+      if (this.#bytesUntilDrop === undefined) return;
+      if (bytes.length < this.#bytesUntilDrop) return void (this.#bytesUntilDrop -= bytes.length);
+      client.end(bytes.subarray(0, this.#bytesUntilDrop), () => client.destroy());
+      this.#bytesUntilDrop = undefined;
+    });
     pipeBothWays(client, server, this.#sockets, () => this.#isPartitioned(client.remoteAddress));
   });
   #textToDrop: string | undefined;
+  #bytesUntilDrop: number | undefined;
   #isPartitioned = (_clientAddress: string | undefined) => false;
   readonly #sockets = new Set<Socket>();
   /** The port to which new connections go. */
@@ -39,6 +46,11 @@ export class TcpProxy {
   /** Closes a connection instead of forwarding the next reply that contains this text. */
   dropReplyContaining(text: string): void {
     this.#textToDrop = text;
+  }
+
+  /** Closes a connection once the server has sent this many more bytes, even in the middle of a reply. */
+  dropAfterBytes(count: number): void {
+    this.#bytesUntilDrop = count;
   }
 
   /** Blocks traffic in both directions until `unblockTraffic`, which leaves connections half-open as a broken route does. */
@@ -73,7 +85,7 @@ function pipeBothWays(
   ] as const) {
     sockets.add(from);
     from.setNoDelay(true);
-    from.on('data', (bytes) => isPartitioned() || to.write(bytes));
+    from.on('data', (bytes) => isPartitioned() || to.writableEnded || to.write(bytes));
     from.on('error', () => {});
     from.on('close', () => {
       sockets.delete(from);
