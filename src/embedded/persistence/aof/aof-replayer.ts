@@ -36,6 +36,8 @@ export class AofReplayer {
 
   /** Returns the visitor for the commands of one file. It throws an AofFileError for a command that can't be applied. */
   visitorFor(path: string): GroupVisitor {
+    // As in Redis, each file starts in database 0.
+    this.#session.db = this.#core.keyspace.databases[0]!;
     return (group, offset) => {
       for (const argv of group) {
         let failure = this.#replayCommand(argv, path);

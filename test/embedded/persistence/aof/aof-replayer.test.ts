@@ -208,3 +208,12 @@ it.each([
     expect(engine.call('LLEN', 'list')).toBe(length);
   },
 );
+
+it('each file of an AOF starts in database 0, as in redis-server', async () => {
+  const manifest = ['1', '2'].map((n) => `file appendonly.aof.${n}.incr.aof seq ${n} type i\n`).join('');
+  writeFileSync(join(dir, 'appendonlydir/appendonly.aof.manifest'), manifest);
+  writeFileSync(file, encodeCommands('SELECT 3', 'SET first 1'));
+  writeFileSync(join(dir, 'appendonlydir/appendonly.aof.2.incr.aof'), LAST);
+  await using engine = await Engine.open({ dir });
+  expect(engine.call('KEYS', '*')).toEqual(['last']);
+});
