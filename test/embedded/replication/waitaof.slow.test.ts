@@ -30,6 +30,23 @@ async function eventualReply(client: EngineConnection): Promise<string> {
 const reply = (local: number, replicas: number): string => `*2\r\n:${local}\r\n:${replicas}\r\n`;
 
 describe('WAITAOF', () => {
+  it.each(['everysec', 'always'])(
+    'returns once a switch from appendfsync no to %s has synced the earlier writes',
+    async (policy) => {
+      const world = new ManualWorld();
+      const engine = await open({ world, config: { appendfsync: 'no' } });
+      const client = new EngineConnection(engine);
+      ask(client, 'SET k v');
+      await until('the write', () =>
+        String(engine.call('INFO', 'persistence')).includes('aof_buffer_length:0'),
+      );
+      ask(client, `CONFIG SET appendfsync ${policy}`);
+      expect(ask(client, 'WAITAOF 1 0 0')).toBe('');
+      world.advance(1000);
+      expect(await eventualReply(client)).toBe(reply(1, 0));
+    },
+  );
+
   it('waits for the next fsync with appendfsync everysec', async () => {
     const world = new ManualWorld();
     const client = new EngineConnection(await open({ world }));

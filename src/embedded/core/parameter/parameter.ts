@@ -165,6 +165,7 @@ export interface ConfiguredEngine {
   readonly observer: { refreshTimingSettings(): void };
   readonly tracking: { enforceMaxKeys(): void };
   readonly limits: { applyConfig(): void };
+  readonly logSync: { onPolicyChange(): void };
   readonly cluster: { onConfigured(name: string): void } | undefined;
   readonly replication: {
     get(): { onConfigured(): void } | undefined;
@@ -183,6 +184,7 @@ export function applyParameter(
   Object.assign(config, { [name]: clampValue(name, value) });
   (name === 'min-replicas-to-write' ? replication.get() : replication.ifCreated)?.onConfigured();
   if (/^(slowlog|commandlog|latency)-/.test(name)) engine.observer.refreshTimingSettings();
+  if (name === 'appendfsync') engine.logSync.onPolicyChange();
   if (name === 'tracking-table-max-keys') engine.tracking.enforceMaxKeys();
   if (MEMORY_LIMIT_PARAMETER_PATTERN.test(name)) engine.limits.applyConfig();
   if (name === 'port' || name.startsWith('cluster-announce-')) engine.cluster?.onConfigured(name);

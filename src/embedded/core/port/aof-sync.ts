@@ -28,4 +28,6 @@ export class AofSync {
   serversAboutToReplyCount = 0;
   /** Returns how much of the AOF has been appended and fsynced, or undefined while the AOF is disabled. */
   progress: () => AofProgress | undefined = () => undefined;
+  /** Called when `appendfsync` changes, because the new policy also applies to the writes that aren't synced yet. */
+  onPolicyChange = (): void => {};
 }

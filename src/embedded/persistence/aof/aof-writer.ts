@@ -59,6 +59,9 @@ export class AofWriter {
     this.#core = core;
     this.#callbacks = callbacks;
     core.logSync.progress = () => this.#syncProgress;
+    core.logSync.onPolicyChange = () => {
+      if (core.config.appendfsync !== 'no' && this.#size > this.#syncedBytes) this.#scheduleFsync();
+    };
   }
 
   get #syncProgress(): AofProgress | undefined {
