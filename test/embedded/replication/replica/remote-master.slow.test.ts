@@ -1,6 +1,7 @@
 /** Tests misbehaving masters: the replica keeps and serves its data, and retries. */
 import { createServer, type Socket } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
+import { ManualWorld } from '../../../../src/base/world.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { infoOf } from '../../../support/replication/engines.ts';
 import { startEngine } from '../../../support/replication/servers.ts';
@@ -109,4 +110,18 @@ it('a server told to replicate itself keeps its master link down', async () => {
   expect(infoOf(engine).master_link_status).toBe('down');
   engine.call('REPLICAOF', 'NO', 'ONE');
   expect(engine.call('SET', 'k', 'v')).toBe('OK');
+});
+
+it('a replica reconnects after repl-timeout if its master never answers the TLS handshake', async () => {
+  const master = await startMaster([], false);
+  onTestFinished(master.stop);
+  const world = new ManualWorld();
+  const { engine } = await startEngine({ world, config: { 'repl-timeout': 5 } });
+  engine.core.config['tls-replication'] = true;
+  engine.call('REPLICAOF', '127.0.0.1', master.port);
+  await until('a second connection', () => {
+    if (master.count() > 0) world.advance(1000);
+    return master.count() > 1;
+  });
+  expect(infoOf(engine).master_link_status).toBe('down');
 });
