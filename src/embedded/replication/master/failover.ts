@@ -98,6 +98,11 @@ export class Failover {
     this.#finish();
   }
 
+  /** Gives up waiting for a replica, because a sentinel in this process has demoted the master meanwhile. */
+  onDemoted(): void {
+    if (this.state === 'waiting-for-sync') this.abort('This server has become a replica');
+  }
+
   #onTimeout(isForced: boolean): void {
     if (this.state !== 'waiting-for-sync') return;
     if (isForced && this.#target !== undefined) this.#swapRolesWith(this.#target);

@@ -120,6 +120,7 @@ export async function startReplicaSet(dice: Dice): Promise<Topology> {
   };
   const handOver = async () => {
     await call(walkNodeOf(group.master), 'FAILOVER', 'TIMEOUT', 100);
+    if (dice.chance(0.3)) await ignoreRefusal(async () => group.failover());
     for (const ms of [0, 150]) await clock.pass(ms);
   };
   const planFailover: Step = async (walk) => {
