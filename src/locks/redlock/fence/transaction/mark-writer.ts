@@ -28,18 +28,20 @@ export type MarkBatch = readonly Mark[];
 
 /** The marks of one `enter` with a reentrant lock. */
 interface CallEntry {
-  readonly handle: LockHandle;
   readonly marks: readonly Mark[];
   /** The user's `query` function may choose a tenant's database by this. */
   readonly context: AsyncResource;
 }
+
+/** The entries of one call, from the oldest to the newest. The key lists the marks' own entries. */
+type CallEntries = Map<string, CallEntry>;
 
 export class MarkWriter<Tx> {
   readonly #table: MarkTable<Tx>;
   readonly #pending: PendingStatements;
   readonly #world: World;
   /** For each lock, the entries of the calls that share it. */
-  readonly #callEntries = new WeakMap<object, readonly CallEntry[]>();
+  readonly #callEntries = new WeakMap<object, Map<LockHandle, CallEntries>>();
 
   constructor(table: MarkTable<Tx>, pending: PendingStatements, world: World) {
     this.#table = table;
@@ -50,8 +52,7 @@ export class MarkWriter<Tx> {
   /** @throws StaleToken if the holder has lost its lock, or is a nested call whose caller has lost its entry */
   async write(holder: Holder): Promise<readonly MarkBatch[]> {
     const { resources, handle } = holder;
-    const callers =
-      handle?.isNested === true ? this.#listEntries(handle).filter((each) => each.handle !== handle) : [];
+    const callers = handle?.isNested === true ? this.#listCallers(handle) : [];
     // The race explorer's replay codes contain one step for each name.
     const isBatched = resources.length > MAX_UNBATCHED_NAMES && !isSimulation(this.#world);
     const batches: MarkBatch[] = [];
@@ -60,26 +61,25 @@ export class MarkWriter<Tx> {
     // A later holder's mark may have been pruned.
     if (!holder.isHeld()) throw createStaleToken(holder, resources.join(', '), 'you no longer hold the lock');
     const marks = batches.flat();
-    for (const [at, caller] of callers.entries()) {
-      const later = callers.slice(at).filter((each) => each.handle === caller.handle);
-      await this.#assertEntryIntact(holder, later, marks);
-    }
+    for (const entries of callers) await this.#assertEntriesIntact(holder, entries, marks);
     if (handle !== undefined) this.#remember(handle, marks);
     return batches;
   }
 
-  #listEntries({ held }: LockHandle): readonly CallEntry[] {
-    return (this.#callEntries.get(held) ?? []).filter(({ handle }) => handle.isHeld);
+  /** Returns the entries of each other call that shares the lock, and forgets the calls that have ended. */
+  #listCallers(own: LockHandle): readonly (readonly CallEntry[])[] {
+    const calls = this.#callEntries.get(own.held) ?? new Map<LockHandle, CallEntries>();
+    for (const handle of calls.keys()) if (!handle.isHeld) calls.delete(handle);
+    return [...calls].filter(([handle]) => handle !== own).map(([, entries]) => [...entries.values()]);
   }
 
   #remember(handle: LockHandle, marks: readonly Mark[]): void {
-    const others = this.#listEntries(handle).filter(
-      (each) => each.handle !== handle || each.marks.some(({ entry }, at) => entry !== marks[at]?.entry),
-    );
-    this.#callEntries.set(handle.held, [
-      ...others,
-      { handle, marks, context: new AsyncResource('tidelock') },
-    ]);
+    const calls = this.#callEntries.get(handle.held) ?? new Map<LockHandle, CallEntries>();
+    const entries: CallEntries = calls.get(handle) ?? new Map();
+    const key = marks.map(({ entry }) => entry).join(' ');
+    entries.delete(key);
+    entries.set(key, { marks, context: new AsyncResource('tidelock') });
+    this.#callEntries.set(handle.held, calls.set(handle, entries));
   }
 
   /**
@@ -88,23 +88,26 @@ export class MarkWriter<Tx> {
    *
    * A replaced entry never returns. So if the caller still sees its own, the nested call's marks are in another database.
    *
-   * @param entries the entry to check, followed by the later ones of the same call, which may have started over
+   * @param entries those of one call. Each may have been replaced by a later one, because the call may have started over
    */
-  async #assertEntryIntact(
+  async #assertEntriesIntact(
     holder: Holder,
     entries: readonly CallEntry[],
     marks: readonly Mark[],
   ): Promise<void> {
-    const { context, marks: callerMarks } = entries[0]!;
-    const changed = callerMarks.filter(({ name, entry }) =>
-      marks.some((mark) => mark.name === name && mark.entry !== entry),
-    );
-    if (changed.length === 0) return;
-    const read = () => this.#table.read(changed.map(({ name }) => name));
-    const stored = await this.#pending.run({ holder, resources: [] }, () => context.runInAsyncScope(read));
-    const own = new Set<string | undefined>(entries.flatMap((each) => each.marks.map(({ entry }) => entry)));
-    const lost = changed.find(({ name }) => !own.has(stored.get(name)));
-    if (lost !== undefined) throw createStaleToken(holder, lost.resource);
+    const lastPositions = new Map<string | undefined, number>();
+    for (const [at, each] of entries.entries())
+      for (const { entry } of each.marks) lastPositions.set(entry, at);
+    for (const [at, { context, marks: callerMarks }] of entries.entries()) {
+      const changed = callerMarks.filter(({ name, entry }) =>
+        marks.some((mark) => mark.name === name && mark.entry !== entry),
+      );
+      if (changed.length === 0) continue;
+      const read = () => this.#table.read(changed.map(({ name }) => name));
+      const stored = await this.#pending.run({ holder, resources: [] }, () => context.runInAsyncScope(read));
+      const lost = changed.find(({ name }) => (lastPositions.get(stored.get(name)) ?? -1) < at);
+      if (lost !== undefined) throw createStaleToken(holder, lost.resource);
+    }
   }
 
   /** A holder that enters again finds its own entry and keeps it, so that a reentrant call doesn't shut out its caller. */

@@ -1,9 +1,10 @@
 /** `fence.using` and a blocked `enter`, on a virtual clock. Each outcome is compared with the rows that were committed. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { once } from 'node:events';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Engine } from '../../../../../src/index.ts';
 import { TransactionFence } from '../../../../../src/locks/redlock/fence/transaction/transaction-fence.ts';
+import { Lock } from '../../../../../src/locks/redlock/lock.ts';
 import { Redlock as DropIn } from '../../../../../src/node-redlock.ts';
 import {
   type FencedCallback,
@@ -322,6 +323,27 @@ describe('the outcome of fence.using', () => {
         expect([value instanceof StaleToken, await countWrites()]).toEqual([writes === 0, [writes, 0]]);
       },
     );
+
+    it("doesn't revisit a lock's earlier entries when it enters again", async () => {
+      captureWarnings('TIDELOCK_FENCE');
+      const { tenants, hold, settle } = createTenants();
+      const isHeld = vi.spyOn(Lock.prototype, 'isHeld', 'get');
+      onTestFinished(() => isHeld.mockRestore());
+      const readCounts = new Set<number>();
+      await settle(
+        hold(async (enter) => {
+          await enter(tenants[0]);
+          for (let i = 0; i < 20; i++) {
+            // Each new entry looks like one in another tenant's database.
+            await tenants[0].select('DELETE FROM tidelock_fences');
+            isHeld.mockClear();
+            await enter(tenants[0]);
+            readCounts.add(isHeld.mock.calls.length);
+          }
+        }),
+      );
+      expect(readCounts.size).toBe(1);
+    });
 
     it('lets nested calls write for other tenants, and for their own', async () => {
       const { tenants, bill, settle, countWrites } = createTenants();
