@@ -21,10 +21,16 @@ local function failback(server, _, client)
 end
 
 local function restart(server, record, client)
-  if server.change == 'replaced' then
-    local has_slot_moved = server.node ~= '' and server.node ~= record.node
-    return since_ready(server, record, client, load_ms_of(server)), has_slot_moved and 'moved' or 'restarted'
+  if server.change ~= 'replaced' then
+    return nil
   end
+  local since_ms = since_ready(server, record, client, load_ms_of(server))
+  if server.node == '' or server.node == record.node then
+    return since_ms, 'restarted'
+  end
+  -- The slot's new node may be older than the record. With an earlier date, other clients would take the move for a failback.
+  -- The limit is for a record from a node whose clock is ahead.
+  return math.max(since_ms, math.min((record.since_ms or 0) + 1, server.now)), 'moved'
 end
 
 local function slow_restart(server, record, client)

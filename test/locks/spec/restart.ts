@@ -168,10 +168,11 @@ function reasonsFor(server: Server, now: Observation, knowledge: Knowledge, chan
   const isOnThisProcess = (record.since ?? 0) >= now.startedAtMs - 2_000;
   const noticedMs = sinceNoticed(server, now, knowledge);
   const restartMs = sinceReady(Math.min(now.seen?.loadMs ?? MAX_START_MS, MAX_START_MS));
+  const movedMs = Math.max(restartMs, Math.min((record.since ?? 0) + 1, nowMs));
   const reasons: [applies: boolean, name: string, why: string, sinceMs: number][] = [
     [isReplaced && now.wasPromoted, 'failover', 'promoted', nowMs + overlapMs],
     [change === 'failback', 'failback', 'failback', nowMs + overlapMs],
-    [isReplaced, 'restart', hasMoved ? 'moved' : 'restarted', restartMs],
+    [isReplaced, 'restart', hasMoved ? 'moved' : 'restarted', hasMoved ? movedMs : restartMs],
     [isReplaced && quarantinesNewServers, 'slow_restart', 'restarted', sinceReady(MAX_START_MS)],
     [hasSeenOther, 'data_loss', 'emptied', noticedMs],
     [
