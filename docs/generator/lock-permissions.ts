@@ -21,7 +21,12 @@ const OPTIONAL: readonly (readonly [permissions: string, without: string])[] = [
     'Waiters poll instead of being woken by a release.',
   ],
   ['pubsub', 'A release wakes the next waiter, but does not hand the lock over to it.'],
-  ['select', "The drop-in's setting `db` has no effect."],
+  ['select', "You can only use database 0, and the drop-in's setting `db` has no effect."],
+  ['move', 'Outside database 0, the first lock on an ioredis connection takes a few more round trips.'],
+  [
+    'client|info',
+    "Outside database 0, **two clients can hold a lock** if ioredis connects during a slow script. Redis then refuses its `SELECT`, and tidelock can't repair that.",
+  ],
   ['waitaof', 'The option `waitForDisk` fails.'],
 ];
 

@@ -2,8 +2,10 @@
 -- server grants nothing new, and holders can reclaim their locks, as in NFSv4.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
 -- KEYS[2]      the client's witness key (part/witness.lua)
+-- KEYS[3]      a key that never exists, if the connection must not be in database 0
 -- ARGV[3..]    the client's options and memory: see check/client.lua
--- Returns      `needs-facts - id since` if the client must look up facts and ask again, or `needs-slots` if it must first
+-- Returns      `needs-database` if the connection may be in database 0 after all,
+--              `needs-facts - id since` if the client must look up facts and ask again, or `needs-slots` if it must first
 --              check the hash slots that it knows. Otherwise these words, with `-` for an empty one: `checked`; how scripts
 --              can detect a restart (witness, id, both or none); the server's ID; `since`; 1 if a grace period has just
 --              begun, or else 0; the time left in it; the node and its term; the eviction policy; the cluster's epoch; the
@@ -18,6 +20,11 @@
 --- @include "check/change"
 --- @include "check/reasons"
 --- @include "check/update"
+
+-- A script can't ask for its database, but Redis refuses to move a key to the database that it is in.
+if KEYS[3] and redis.pcall('MOVE', KEYS[3], 0) ~= 0 then
+  return tagged('needs-database')
+end
 
 local client = read_client()
 local server = read_server(client)

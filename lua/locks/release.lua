@@ -7,8 +7,11 @@
 -- ARGV[8..]   four for each request: number of resources; value; 1 to notify waiters, 0 for a grant that got no quorum, or
 --             2 to notify them and leave no tombstone on the resources that the value doesn't hold;
 --             and 0, or for a forced release the least TTL of its tombstone in ms. That tombstone also outlives the lock
--- Returns     a line for each request: `broken message`; or `released`, the number of resources that the value still held,
---             and the number of subscribers that were told, if there were any
+-- Returns     a line for each request: `broken message`, or `released` and the number of resources that the value still held.
+--             These fields may follow:
+--   subscribers=    how many were told of the release, unless that is 0
+--   holder_token=, counter=, server=   only if a holder's own release misses its lock: the token of the present holder and the
+--                   resource's counter, each 0 if there is none; and `open`, `paused` or `empty` (see `server_state`)
 local publish = ARGV[7]
 --- @include "part/record"
 --- @include "part/tell"
@@ -19,9 +22,10 @@ local publish = ARGV[7]
 local tombstone_ms = tonumber(ARGV[6])
 -- A waiter can die just before its turn, so one that wants a longer TTL has to ask for the lock itself.
 local MAX_HANDED_TTL_MS = 10000
+local is_open = is_checked and has_joined and not until_ms
 -- A waiter can't tell whether a message comes from a server that has restarted. So grant only if this script can detect a
 -- restart by itself, which it can't if `sign` is `record`.
-local may_grant = is_checked and has_joined and not until_ms and sign ~= 'record'
+local may_grant = is_open and sign ~= 'record'
 
 -- Returns the `grant_to` function of `hand_over` for one resource.
 local function granter(lock, counter)
@@ -58,8 +62,24 @@ local function wake_first_writer(lock, queue)
   end
 end
 
+-- Returns whether this server would grant a lock that is missing: `open` if so, `empty` if it has no record, or else `paused`.
+local function server_state()
+  return not high and 'empty' or is_open and 'open' or 'paused'
+end
+
+-- Describes what has taken the place of a lock, so that its holder can tell whether it had a successor.
+local function describe_missing(missing)
+  local holder_token, counter = 0, 0
+  for _, i in ipairs(missing) do
+    local found = redis.call('MGET', KEYS[i], KEYS[i + 1])
+    holder_token = math.max(holder_token, tonumber(string.match(found[1] or '', '|(%d+)$')) or 0)
+    counter = math.max(counter, tonumber(found[2]) or 0)
+  end
+  return string.format(' holder_token=%.0f counter=%.0f server=%s', holder_token, counter, server_state())
+end
+
 local function release(first, last, value, mode, revoked_ms)
-  local count, heard, notifies = 0, 0, mode ~= '0'
+  local count, heard, missing, notifies = 0, 0, {}, mode ~= '0'
   for i = first, last, 4 do
     local holder = redis.pcall('GET', KEYS[i])
     local keep_ms = revoked_ms > 0 and math.max(revoked_ms, redis.call('PTTL', KEYS[i]) + 1) or 0
@@ -84,7 +104,11 @@ local function release(first, last, value, mode, revoked_ms)
     else
       return 'broken ' .. holder.err
     end
-    count = was_held and count + 1 or count
+    if was_held then
+      count = count + 1
+    elseif mode == '1' and revoked_ms == 0 then
+      missing[#missing + 1] = i
+    end
     -- A request for a missing lock may still be on its way. After a restart, so may a reclaim.
     if (not was_held and mode ~= '2') or (was_held and (not is_checked or until_ms)) then
       keep_ms = math.max(keep_ms, tombstone_ms)
@@ -96,7 +120,7 @@ local function release(first, last, value, mode, revoked_ms)
       heard = heard + tell(channel_of(KEYS[i], KEYS[i + 3]), value)
     end
   end
-  return 'released ' .. count .. (heard > 0 and ' ' .. heard or '')
+  return 'released ' .. count .. (heard > 0 and ' subscribers=' .. heard or '') .. (missing[1] and describe_missing(missing) or '')
 end
 
 local answers, key = {}, 3

@@ -38,7 +38,7 @@ for i = 1, requests do
   end
   local heard = is_free and tell(channel_of(locks[i], queues[i]), value) or 0
   if heard > 0 then
-    answers[i], is_usual = 'released 1 ' .. heard, false
+    answers[i], is_usual = 'released 1 subscribers=' .. heard, false
   end
 end
 return is_usual and tag + requests or tagged(table.concat(answers, '\n'))

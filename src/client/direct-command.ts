@@ -1,5 +1,5 @@
 /**
- * Guards the commands that tidelock sends outside of scripts: INFO, CONFIG GET and WAITAOF. A proxy such as twemproxy
+ * Guards the commands that tidelock sends outside of scripts, such as INFO and CONFIG GET. A proxy such as twemproxy
  * closes the connection when it receives one of them. On the application's own connection that would fail its commands
  * too, and ioredis would resend ours forever. So they are first tried on a connection of their own.
  */
@@ -18,45 +18,67 @@ export interface ProbeConnection {
 /** Opens a ProbeConnection, and closes it when the signal aborts. */
 export type OpenProbeConnection = (signal: AbortSignal) => Promise<ProbeConnection>;
 
+type Commands = readonly (readonly string[])[];
+
+/** The server closes the connection when it receives one of the commands, so it wasn't sent on the application's. */
+export class ClosesOnCommand extends Error {}
+
 const PROBE_TIMEOUT_MS = 10_000;
-const PROBE_COMMANDS = [['INFO', 'server'], ['CONFIG', 'GET', 'appendfsync'], ['PING']];
+const USUAL_COMMANDS: Commands = [
+  ['INFO', 'server'],
+  ['CONFIG', 'GET', 'appendfsync'],
+];
 
 /** The probes that are running or have succeeded, by client. */
-const probesByClient = new WeakMap<object, Promise<void>>();
+const probesByClient = new WeakMap<object, Map<Commands, Promise<void>>>();
 
-/** Returns a function like `send` that rejects, without sending anything, if the server would close the connection. */
-export function guardDirectCommands(client: object, send: Send, open: OpenProbeConnection): Send {
+/**
+ * Returns a function like `send` that rejects, without sending anything, if the server would close the connection.
+ * @param commands the commands to try. Guards of one client share their probe if they pass the same array
+ */
+export function guardDirectCommands(
+  client: object,
+  send: Send,
+  open: OpenProbeConnection,
+  commands = USUAL_COMMANDS,
+): Send {
   return async (command) => {
-    const trial = probesByClient.get(client) ?? probeCommands(open);
-    probesByClient.set(client, trial);
+    const probes = probesByClient.get(client) ?? new Map<Commands, Promise<void>>();
+    probesByClient.set(client, probes);
+    const trial = probes.get(commands) ?? probeCommands(open, commands);
+    probes.set(commands, trial);
     await trial.catch((error: unknown) => {
-      probesByClient.delete(client);
+      probes.delete(commands);
       throw error;
     });
     return send(command);
   };
 }
 
-async function probeCommands(open: OpenProbeConnection): Promise<void> {
+async function probeCommands(open: OpenProbeConnection, commands: Commands): Promise<void> {
   const closing = new AbortController();
   try {
     // A client that is closed while it connects may never settle.
     await Promise.race([
       whenAborted(AbortSignal.timeout(PROBE_TIMEOUT_MS)),
-      tryCommands(open, closing.signal),
+      tryCommands(open, commands, closing.signal),
     ]);
   } finally {
     closing.abort();
   }
 }
 
-async function tryCommands(open: OpenProbeConnection, signal: AbortSignal): Promise<void> {
+async function tryCommands(
+  open: OpenProbeConnection,
+  commands: Commands,
+  signal: AbortSignal,
+): Promise<void> {
   const connection = await connect(open, signal);
   // An error reply, as from an ACL, does no harm.
-  await Promise.allSettled(PROBE_COMMANDS.map((command) => connection?.send(command)));
+  await Promise.allSettled([...commands, ['PING']].map((command) => connection?.send(command)));
   if (connection?.isOpen() === false)
-    throw new Error(
-      'the server closes the connection when it receives INFO or CONFIG, as a proxy such as twemproxy does',
+    throw new ClosesOnCommand(
+      `the server closes the connection when it receives ${commands.map(([name]) => name).join(' or ')}, as a proxy such as twemproxy does`,
     );
 }
 

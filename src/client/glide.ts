@@ -49,6 +49,7 @@ export function glideInstance(client: GlideClient, name: string): Instance {
   return {
     name: address === undefined ? name : `${address.host}:${address.port ?? 6379}`,
     isCluster,
+    showsResends: !isCluster,
     host: () => addresses[0]?.host,
     evaluate: async (script, keys, args) => {
       const wrapped = identifying.get(script) ?? withIdentity(script);

@@ -83,6 +83,16 @@ export interface Instance {
    */
   info?(): Promise<string>;
   /**
+   * Whether the client believes that it has selected another database than 0. It may be wrong if Redis has refused that.
+   * @internal
+   */
+  hasLeftDatabase0?(): boolean;
+  /**
+   * Repeats the client's `SELECT` if the server says that the connection is in database 0.
+   * @internal
+   */
+  restoreDatabase?(): Promise<void>;
+  /**
    * Registers a listener to call whenever the client has reconnected. Hold `listener` weakly, so that it can be
    * garbage-collected.
    *
@@ -179,6 +189,12 @@ export interface Instance {
    * @internal
    */
   readonly weakness?: ClientWeakness;
+  /**
+   * Whether a request only runs twice after a reconnect, which `onReconnect` reports before the reply. A wrapper, for example,
+   * may retry at any time.
+   * @internal
+   */
+  readonly showsResends?: boolean;
   /**
    * Set for a Sentinel client. `stays` means that it remains on a replaced master until that closes the connection.
    * @internal

@@ -205,7 +205,7 @@ export class Redlock {
    * @param resources The name to lock, or up to 256 names. You get all of them or none.
    * @returns The callback's result.
    * @throws {@link LockUnavailable} if the lock isn't acquired within `waitMs`.
-   * @throws {@link LockLost} if the lock is lost before the callback finishes.
+   * @throws {@link LockLost} if the lock is lost before the callback finishes, or its release finds a later holder.
    * @throws Whatever the callback throws. If the lock was lost too, the `LockLost` is added as the `cause` of an error
    * that has none.
    * @example
@@ -241,7 +241,7 @@ export class Redlock {
    *
    * @returns `{ ran: true, value }` with the callback's result, or `{ ran: false }`.
    * @throws {@link LockUnavailable} if Redis is down, rejects the request, or is in its grace period after a restart.
-   * @throws {@link LockLost} if the lock is lost before the callback finishes.
+   * @throws {@link LockLost} if the lock is lost before the callback finishes, or its release finds a later holder.
    * @example
    * ```ts
    * const { ran } = await locks.tryUsing('rebuild-index', rebuildIndex);
@@ -275,12 +275,12 @@ export class Redlock {
    * and the others are skipped. A call is also skipped while the previous run is still in progress.
    *
    * A call may be a quarter of a period early or late without being skipped. A run uses up its period even if the
-   * callback throws or its process dies.
+   * callback throws, its lock is lost or its process dies.
    *
    * @returns `{ ran: true, value }` with the callback's result, or `{ ran: false }`.
    * @throws {@link LockUnavailable} if Redis is down or rejects the request for longer than `waitMs`. Unless you set
    * that option, the call waits out a grace period after a restart, for up to a minute or one period if that is longer.
-   * @throws {@link LockLost} if the lock is lost before the callback finishes.
+   * @throws {@link LockLost} if the lock is lost before the callback finishes, or its release finds a later holder.
    * @example
    * ```ts
    * cron.schedule('0 * * * *', async () => {

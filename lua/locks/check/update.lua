@@ -140,7 +140,7 @@ end
 local function set_expiry(server, record, client, grace)
   local new_until_ms = client.distrusts_new and server.started_ms + MAX_START_MS or 0
   local needed_ms = math.max(server.now, grace.until_ms, new_until_ms) - server.now + record.grace_ms
-  for _, key in ipairs(KEYS) do
+  for _, key in ipairs({ KEYS[1], KEYS[2] }) do
     if not client.is_sweep then
       redis.call('PERSIST', key)
     elseif record.is_missing or redis.call('PTTL', key) > 0 then

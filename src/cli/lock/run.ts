@@ -86,7 +86,8 @@ export async function runLocked(
     }
   } finally {
     await watchdog?.finish();
-    await lock?.release();
+    await lock?.held.release();
+    if (lock?.held.takeover !== undefined) await reportTakeover(lock.held.takeover, locks, name);
     await locks.close();
     for (const server of servers) server.close();
     stopListening();
@@ -166,6 +167,13 @@ function reportBackground(pids: readonly number[], { quiet }: RunOptions): void 
   console.error(
     `The command has exited. Keeping the lock until its background processes exit too: ${pids.map(Math.abs).join(', ')}. To release it at once, use --leave-background.`,
   );
+}
+
+/** Reports a loss that only the release has revealed. If the command has failed, its own exit code is kept. */
+async function reportTakeover(loss: LockLost, locks: QuorumLocks, name: string): Promise<void> {
+  const { exitCode } = process;
+  await reportFailure(loss, locks, name);
+  if (exitCode !== 0) process.exitCode = exitCode;
 }
 
 async function reportFailure(error: unknown, locks: QuorumLocks, name: string): Promise<void> {

@@ -10,6 +10,7 @@ import { addSharedListener } from '../transport/shared-listener.ts';
 import { findBoundClient } from '../transport/wrapper.ts';
 import { createEvaluateOnDisk, withSingleConnection } from '../wait-aof.ts';
 import { BypassCheck } from './bypass-check.ts';
+import { databaseMethodsOf } from './database.ts';
 import { createIoredisHandoffCounter } from './handoff.ts';
 import { masterConnectionOf, type RedirectableClient } from './master-connection.ts';
 import { isReconnecting, OfflineRequests, reconnectNow, watchOf } from './outage.ts';
@@ -50,6 +51,8 @@ export function singleServerMethodsOf(client: SingleClient, name: string): Omit<
     evaluateOnDisk: (...call) => current().evaluateOnDisk(...call),
     syncedRun: () => current().syncedRun(),
     info: () => current().info(),
+    hasLeftDatabase0: () => current().hasLeftDatabase0(),
+    restoreDatabase: () => current().restoreDatabase(),
     connectionError: () => current().connectionError(),
     isReconnecting: () => current().isReconnecting(),
     probeServer: (world, signal) => current().probeServer(world, signal),
@@ -83,6 +86,7 @@ function connectionMethodsOf(client: SingleClient) {
       countHandoffs: createIoredisHandoffCounter(watched),
     }),
     ...createServerQueries(send),
+    ...databaseMethodsOf(watched, call, open),
     ...probeMethodsOf(watch, {
       isReconnecting: () => isReconnecting(watched, watch),
       open,

@@ -33,7 +33,7 @@ import {
   type SingleClient,
   singleSubscriptionSource,
 } from './subscription.ts';
-import { nodeRedisTransport } from './transport.ts';
+import { isWrapped, nodeRedisTransport } from './transport.ts';
 
 interface EvalOptions {
   readonly keys: string[];
@@ -82,6 +82,7 @@ export function nodeRedisInstance(client: NodeRedisClient, name: string): Instan
   return {
     ...instance,
     ...(hidesItsClient(client) && hasMethod(client, 'on') && { weakness: 'several-databases' }),
+    showsResends: instance.weakness === undefined && isUnwrappedClient(client),
     evaluate: async (script, keys, args, signal) => {
       // Notes that the client is open, in case it was connected after this instance was created.
       isClosed();
@@ -93,6 +94,10 @@ export function nodeRedisInstance(client: NodeRedisClient, name: string): Instan
     isClosed,
     withdrawRequests: (_, world) => unwritten.withdraw(world),
   };
+}
+
+function isUnwrappedClient(client: NodeRedisClient): boolean {
+  return hasMethod(client, 'on') && !hidesItsClient(client) && !isWrapped(client, 'EVALSHA');
 }
 
 /** A client also isn't open before its first `connect()`, and calls may wait for that. */

@@ -77,7 +77,8 @@ export function nodeRedisTransport(given: object, hooks: Hooks = {}): Transport 
  * Whether the application supplies a command's method. Version 4 replaces every method itself in legacy mode, and its first
  * releases have no `fCall`.
  */
-function isWrapped(client: NodeRedis, command: ScriptCommand): boolean {
+export function isWrapped(given: object, command: ScriptCommand): boolean {
+  const client = given as NodeRedis;
   if (promiseApiOf(client) !== client) return false;
   const method = client[METHODS[command]] ?? client.evalSha;
   return !isStockMethod(method, Object.getPrototypeOf(client)?.EVALSHA);

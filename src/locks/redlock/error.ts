@@ -113,7 +113,7 @@ export class LockUnavailable extends Error {
 export type LossReason = 'expired' | 'lost' | 'released';
 
 /**
- * Thrown when you use a lock that you no longer hold. It is also the `reason` of `lock.signal`.
+ * Thrown when you use a lock that you no longer hold, and by `using` if the release finds a later holder. It is also the `reason` of `lock.signal`.
  *
  * Unless `reason` is `'released'`, another process may have acquired the lock while you were still working.
  *

@@ -160,6 +160,8 @@ export class Lock {
    * Releases the lock on every server. It never rejects, and calling it again returns
    * the same result. If you re-acquired the lock with `reentrant`, the outer lock stays held.
    *
+   * If the release finds that another client has acquired the lock, `wasHeld` is false, and your process prints one warning.
+   *
    * @example
    * ```ts
    * const { wasHeld } = await lock.release();
@@ -168,8 +170,11 @@ export class Lock {
    */
   release(): Promise<Release> {
     this.#wasReleaseCalled = true;
-    if (!this.#isNested)
-      return this.#heldLock.state === 'abandoned' ? this.#releaseAfterNestedWork() : this.#heldLock.release();
+    if (!this.#isNested) {
+      const held = this.#heldLock;
+      held.warnsOfTakeover = true;
+      return held.state === 'abandoned' ? this.#releaseAfterNestedWork() : held.release();
+    }
     this.#nestedRelease ??= { wasHeld: this.#heldLock.checkHeld(), verdicts: [] };
     return Promise.resolve(this.#nestedRelease);
   }

@@ -117,7 +117,7 @@ function addLateCause(loss: Error, error: unknown): void {
  * Appends `loss`, the error that reports the lost lock, to the end of `error`'s `cause` chain, so that the caller sees
  * both errors.
  */
-function addCause(error: unknown, loss: unknown): void {
+export function addCause(error: unknown, loss: unknown): void {
   for (const each of walkCauseChain(error)) {
     if (!isError(each) || each === loss) return;
     if (each.cause !== undefined) continue;

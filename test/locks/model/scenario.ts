@@ -30,6 +30,7 @@ export const DEFAULT_DEPLOYMENT: Deployment = {
     clocksMs: [0, -3_000],
     isSynced: false,
     hasIoThreads: false,
+    areClones: false,
     options: {},
     clientOptions: [],
     neighbours: [],
@@ -91,8 +92,10 @@ export function scenariosOf(size: Size): readonly Scenario[] {
     ),
     ...Object.entries(DELAYS),
     ...NEIGHBOURS,
-    // A server that can't be identified breaks its assumption from the start.
-    ...ASSUMPTIONS.map((name) => [`assumption ${name}`, { ...outlineFor(name), identity: 'all' }] as const),
+    // Clones, and a server that can't be identified, break their assumptions from the start.
+    ...ASSUMPTIONS.map(
+      (name) => [`assumption ${name}`, { ...outlineFor(name), identity: 'all', areClones: false }] as const,
+    ),
   ];
   return outlines.map(([name, outline]) => build(name, outline, size));
 }

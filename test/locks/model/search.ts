@@ -319,7 +319,7 @@ export function start(
       state: caches.tree.start({
         library: libraryOf(deployment, index),
         replies: deployment.replies,
-        index,
+        index: deployment.areClones ? 0 : index,
         servers: serverCountOf(deployment, index),
         isCluster,
         rate,
@@ -345,6 +345,7 @@ export function start(
   };
   const run = new Run(setting, state, observer);
   for (const label of setup) follow(run, { label, delays: [] });
+  if (deployment.areClones) run.breaks('own-identity');
   if (deployment.identity === 'none') run.breaks('identifiable');
   if (run.isExcluded) throw new Error('the initial state breaks an assumption that is switched on');
   return run;

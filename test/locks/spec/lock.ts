@@ -319,6 +319,7 @@ export function release(
   revokedMs: number,
 ): Reply {
   let [count, told] = [0, 0];
+  const missing: Resource[] = [];
   const notifies = audience !== 'nobody';
   const mayReclaim = !isChecked(server) || graceEndOf(server) !== undefined;
   for (const resource of resources) {
@@ -333,6 +334,7 @@ export function release(
     if (keepMs > Math.max(0, leftMs(server, resource.tombstones.get(value))))
       resource.tombstones.set(value, { expiresAtMs: server.nowMs + keepMs });
     count += Number(wasHeld);
+    if (!wasHeld && audience === 'waiters' && revokedMs === 0) missing.push(resource);
     const wasLastReader = wasHeld && token === undefined && readersOf(server, resource).length === 0;
     if (wasLastReader && !mayReclaim) resource.counter = undefined;
     const writer = resource.queue?.waiters.find(({ client }) => !client.startsWith('*'));
@@ -345,7 +347,20 @@ export function release(
         : handOver(server, resource, { lastToken: token, mayGrant });
     if (!isHandedOver) told += publish(server, resource, undefined, value);
   }
-  return told > 0 ? ['released', count, told] : ['released', count];
+  return ['released', count, ...describeSubscribers(told), ...describeMissing(server, missing)];
+}
+
+function describeSubscribers(count: number): Reply {
+  return count > 0 ? [`subscribers=${count}`] : [];
+}
+
+/** Tells a holder what has taken the place of its lock, and whether the server would grant it to another client. */
+function describeMissing(server: Server, missing: readonly Resource[]): Reply {
+  if (missing.length === 0) return [];
+  const tokens = missing.map(({ lock }) => (lock?.kind === 'exclusive' ? (lock.token ?? 0) : 0));
+  const counters = missing.map(({ counter }) => counter?.token ?? 0);
+  const state = server.record.high === undefined ? 'empty' : refusal(server) ? 'paused' : 'open';
+  return [`holder_token=${Math.max(...tokens)}`, `counter=${Math.max(...counters)}`, `server=${state}`];
 }
 
 /** Releases an exclusive lock on one resource, if the value holds it. */
@@ -357,7 +372,7 @@ export function unlock(server: Server, { resources, value }: Claim): Reply {
   const told = handOver(server, resource, { lastToken: token, mayGrant: false })
     ? 0
     : publish(server, resource, undefined, value);
-  return told > 0 ? ['released', 1, told] : ['released', 1];
+  return ['released', 1, ...describeSubscribers(told)];
 }
 
 /** Returns the holder. Of several readers, that is the one that stays longest. */

@@ -31,6 +31,12 @@ export function frozenSource(name: string): string {
   return readFileSync(new URL(`../../../lua/legacy/${name}.lua`, import.meta.url), 'utf8');
 }
 
+/** Returns the answer to a release that misses its lock. Only the current script says what it has found instead. */
+export function missedRelease(version: Version, { holderToken = 0, counter = 0 } = {}): ScriptArguments {
+  const found = [`holder_token=${holderToken}`, `counter=${counter}`, 'server=open'];
+  return ['released', 0, ...(version === 'current' ? found : [])];
+}
+
 export function serverOf(version: Version, raw: RawServer): ScriptServer {
   const call: RawServer['call'] = (...args) => raw.call(...args);
   if (version === 'frozen')

@@ -12,7 +12,7 @@ declare const NEW_VALUE: unique symbol;
 export type NewValue = string & { readonly [NEW_VALUE]: true };
 
 export class LockValues {
-  /** A random name for this client. */
+  /** A random name for this client. Processes that are restored from one memory snapshot share it (`own-identity`). */
   readonly clientId: string;
   readonly #processLabel: string;
   /** A leading zero in a value's number tells a quorum that the holder uses only one server. */

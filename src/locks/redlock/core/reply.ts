@@ -35,6 +35,16 @@ export function hasKeyword(answer: unknown, keyword: string): answer is readonly
   return Array.isArray(answer) && answer[0] === keyword;
 }
 
+/** Returns the value of an answer's field `name=value`, if it has that field. */
+export function findField(answer: readonly unknown[], name: string): string | undefined {
+  for (let i = 1; i < answer.length; i++) {
+    const word = answer[i];
+    if (typeof word === 'string' && word[name.length] === '=' && word.startsWith(name))
+      return word.slice(name.length + 1);
+  }
+  return undefined;
+}
+
 function parseAnswer(line: string): ScriptAnswer {
   if (INTEGER_PATTERN.test(line)) return Number(line);
   return line.startsWith(ERROR_REPLY_PREFIX)

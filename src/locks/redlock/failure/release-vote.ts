@@ -1,6 +1,7 @@
 /** Parses the replies of release.lua. */
 import { isError } from '../../../base/error.ts';
 import { textOf } from '../../../client/normalise-reply.ts';
+import { findField, hasKeyword } from '../core/reply.ts';
 
 /** One server's reply to a release, with the server's name in `instance`. */
 export type ReleaseVerdict = { readonly instance: string } & (
@@ -34,5 +35,26 @@ export function parseReleaseVerdict(instance: string, answer: unknown, resources
 
 /** Returns how many subscribers received the published release. */
 export function countSubscribers(answer: unknown): number {
-  return Array.isArray(answer) && answer[0] === 'released' ? Number(answer[2] ?? 0) : 0;
+  return hasKeyword(answer, 'released') ? Number(findField(answer, 'subscribers') ?? 0) : 0;
+}
+
+/** The state of a server that no longer had the lock that it was asked to release. */
+export interface MissingLock {
+  /** The token of the present holder, or 0. */
+  readonly holderToken: number;
+  /** The resource's own fencing counter, or 0 if it has none. */
+  readonly counter: number;
+  /** `open` if the server grants locks, `empty` if it has no record, or else `paused`. */
+  readonly server: string;
+}
+
+export function parseMissingLock(answer: unknown): MissingLock | undefined {
+  if (!hasKeyword(answer, 'released')) return undefined;
+  const server = findField(answer, 'server');
+  if (server === undefined) return undefined;
+  return {
+    holderToken: Number(findField(answer, 'holder_token')),
+    counter: Number(findField(answer, 'counter')),
+    server,
+  };
 }

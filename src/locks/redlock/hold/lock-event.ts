@@ -1,6 +1,8 @@
 /** Reports a held lock's extensions, loss and release to the counters, diagnostics channels and telemetry. */
 
+import { warnOnce } from '../../../base/input/warning.ts';
 import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
+import { isSimulation } from '../scheduling/async-context.ts';
 import type { ExtensionEvent } from '../telemetry/event.ts';
 import type { RoundRunner } from '../voting/round-runner.ts';
 import type { LossRecord } from './lock-loss.ts';
@@ -51,6 +53,18 @@ export function reportLoss(lock: KeptLock, { reason, lostAt, verdicts }: LossRec
   if (reason === 'released') return;
   const heldMs = elapsedMs(lock.grant.lease.since, lostAt);
   lock.context.reporter.losses.report(() => ({ kind: 'loss', ...identify(lock), reason, heldMs, verdicts }));
+}
+
+/** Only the detail names the lock, so that the warning is printed once. */
+export function warnOfTakeover({ context, params }: KeptLock): void {
+  if (isSimulation(context.settings.world)) return;
+  warnOnce(
+    'TIDELOCK_LOCK_LOST',
+    'A lock was lost, and another client acquired it before it was released, so their work may have overlapped with yours. ' +
+      'To handle that, check the wasHeld that release() returns, or call using(), which throws LockLost. ' +
+      'locks.counters.losses counts further losses.',
+    `The first such lock was ${params.resources.join(', ')}.`,
+  );
 }
 
 function identify({ params, grant, holder }: KeptLock) {

@@ -14,7 +14,8 @@ import type { ServerHealth } from '../instance/server-health.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { TimedOperation } from '../scheduling/shared-timer.ts';
 import type { PendingReleases } from '../voting/pending-releases.ts';
-import type { QuorumContext } from '../voting/quorum-context.ts';
+import { countReconnects, type QuorumContext } from '../voting/quorum-context.ts';
+import { type LossListener, ReleaseEvidence } from './release-evidence.ts';
 
 /** The result of {@link Lock.release}. Releasing an expired lock isn't an error: `wasHeld` is then false. */
 export interface Release {
@@ -40,8 +41,8 @@ export interface ReleaseParams {
   readonly isLockValid: boolean;
   /** Repeats the release if an instance grants the lock afterwards. Omit it if no request for the lock is in flight. */
   readonly pendingReleases?: PendingReleases | undefined;
-  /** The lock to notify of how many subscribers received the published release. */
-  readonly lock?: { reportReleasePublished(listeners: number): void };
+  /** The lock to notify of how many subscribers received the published release, and of a loss that the release reveals. */
+  readonly lock?: LossListener & { reportReleasePublished(listeners: number): void };
 }
 
 /**
@@ -66,6 +67,9 @@ class ClaimRelease implements TimedOperation {
   #freeInstancesNeeded: number;
   #unansweredCount: number;
   #isDecided = false;
+  readonly #reconnectCount: number;
+  /** Only created if an instance doesn't confirm the release of a valid lock. */
+  #evidence: ReleaseEvidence | undefined;
 
   constructor(context: QuorumContext, params: ReleaseParams, resolve: (release: Release) => void) {
     this.#context = context;
@@ -74,6 +78,7 @@ class ClaimRelease implements TimedOperation {
     this.#confirmationsNeeded = context.quorum.votes;
     this.#freeInstancesNeeded = params.askedInstances.length - context.quorum.mayBeSilent;
     this.#unansweredCount = params.askedInstances.length;
+    this.#reconnectCount = countReconnects(context);
     this.dueAtMs = params.nowMs + instanceTimeoutOf(context.settings, params.ttlMs);
   }
 
@@ -110,25 +115,41 @@ class ClaimRelease implements TimedOperation {
   }
 
   #onAnswer(answer: unknown, index: number): void {
-    if (this.#isDecided) return;
     const released = countReleased(answer);
+    const isConfirmed = released === this.#params.request.expectedAnswer;
+    if (!isConfirmed) this.#addEvidence(answer, index);
+    if (this.#isDecided) return;
     this.#answers[index] = answer;
     this.#unansweredCount--;
-    if (released === this.#params.request.expectedAnswer) this.#confirmationsNeeded--;
+    if (isConfirmed) this.#confirmationsNeeded--;
     if (released !== undefined) this.#freeInstancesNeeded--;
     if (this.#confirmationsNeeded === 0 || !this.#isWorthWaiting()) this.#decide();
   }
 
+  #addEvidence(answer: unknown, index: number): void {
+    const { lock, isLockValid, askedInstances } = this.#params;
+    if (lock === undefined || !isLockValid) return;
+    this.#evidence ??= new ReleaseEvidence(this.#context, lock, {
+      reconnectCount: this.#reconnectCount,
+      spareCount: this.#context.batchers.length - askedInstances.length,
+    });
+    this.#evidence.add(answer, index);
+  }
+
   #isWorthWaiting(): boolean {
+    if (this.#evidence?.mayFindSuccessor(this.#countExpectedAnswers()) === true) return true;
     if (this.#freeInstancesNeeded > 0) return this.#unansweredCount >= this.#freeInstancesNeeded;
     if (this.#unansweredCount < this.#confirmationsNeeded) return false;
     // Only `wasHeld` is still open. If most instances are slow, that is the normal state, and no reason to leave it open.
     const { batchers, quorum } = this.#context;
-    const expected = this.#awaitedHealth().filter((health) => !health.wasUnresponsiveAt(this.#params.nowMs));
     return (
-      expected.length >= this.#confirmationsNeeded ||
+      this.#countExpectedAnswers() >= this.#confirmationsNeeded ||
       !isQuorum(quorum, batchers.filter(({ health }) => health.isResponsive).length)
     );
+  }
+
+  #countExpectedAnswers(): number {
+    return this.#awaitedHealth().filter((health) => !health.wasUnresponsiveAt(this.#params.nowMs)).length;
   }
 
   #awaitedHealth(): readonly ServerHealth[] {

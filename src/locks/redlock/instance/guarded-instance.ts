@@ -15,6 +15,7 @@ export function guardInstance(instance: Instance): Instance {
   return {
     name,
     isCluster: isCluster === true,
+    showsResends: instance.showsResends === true,
     ...(weakness && { weakness }),
     ...(instance.sentinel && { sentinel: instance.sentinel }),
     ...(lastSeenRestartRecords && { lastSeenRestartRecords }),
@@ -47,7 +48,9 @@ export function guardInstance(instance: Instance): Instance {
     probeServer: (world, signal) => tryOrUndefined(() => instance.probeServer?.(world, signal)),
     leaveReplica: (nowMs) => tryOrUndefined(() => instance.leaveReplica?.(nowMs)),
     dropSubscriptions: () => tryOrUndefined(() => instance.dropSubscriptions?.()),
-    // Only the restart check calls this, and fails if it throws. Hiding the error would make it decide without the disconnect.
+    // Only the restart check calls these three, and fails if they throw. Hiding the error would make it decide without them.
+    hasLeftDatabase0: () => instance.hasLeftDatabase0?.() === true,
+    restoreDatabase: async () => instance.restoreDatabase?.(),
     lastDisconnectAtMs: (world) => instance.lastDisconnectAtMs?.(world),
     // These two only run while the locks are constructed. An error must reach the user then, or restarts could go unnoticed.
     onReconnect: (listener) => instance.onReconnect?.(listener),

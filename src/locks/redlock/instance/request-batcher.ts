@@ -225,6 +225,15 @@ export class RequestBatcher {
     return this.#restartCheck.isUsed;
   }
 
+  get reconnectCount(): number {
+    return this.#restartCheck.reconnectCount;
+  }
+
+  /** Whether the server of this key has been checked on the client's current connection. */
+  hasChecked(key: string): boolean {
+    return this.#restartCheck.hasChecked(this.restartRecordKeyFor(key));
+  }
+
   /** Whether the instance is a cluster, or a proxy that rejects keys in different hash slots. */
   get isSharded(): boolean {
     return this.#slotRecords !== undefined;

@@ -9,7 +9,7 @@ import { MAX_TIMEOUT_MS, type Timer, type World } from '../../../base/world.ts';
 import { textOf } from '../../../client/normalise-reply.ts';
 import { keysOf } from '../core/key.ts';
 import { jobScheduleRequest } from '../core/request.ts';
-import { LockUnavailable } from '../error.ts';
+import { LockLost, LockUnavailable } from '../error.ts';
 import { pauseLeftMs } from '../failure/advice.ts';
 import type { Lock } from '../lock.ts';
 import { type LockOptions, MAX_DURATION_MS, MIN_TTL_MS, resolveLockOptions } from '../option.ts';
@@ -49,9 +49,11 @@ export async function runOnce<T>(
   const startMs = settings.world.monotonicMs();
   let limitMs = waitMs ?? 0;
   let hasHeld = false;
+  let isSkipped = false;
   const runIfDue = async (lock: Lock): Promise<Outcome<T>> => {
     hasHeld = true;
-    if (!(await claimPeriod(locks.context, name, periodMs))) return { ran: false };
+    isSkipped = !(await claimPeriod(locks.context, name, periodMs));
+    if (isSkipped) return { ran: false };
     lock.ensureValid();
     lock.signal.throwIfAborted();
     const stopWatching = warnIfOverdue(settings.world, name, periodMs);
@@ -66,6 +68,8 @@ export async function runOnce<T>(
       const outcome = await locks.tryUsing(name, options, runIfDue);
       return outcome.ran ? outcome.value : outcome;
     } catch (error) {
+      // A call that has skipped the job did nothing under its lock, so it doesn't matter whether it lost that.
+      if (isSkipped && error instanceof LockLost) return { ran: false };
       // Once the lock was held, the schedule may have been advanced, and another attempt would be skipped silently.
       if (hasHeld || !(error instanceof LockUnavailable)) throw error;
       if (error.isClosing || areClientsClosed(locks.context)) throw error;

@@ -82,7 +82,7 @@ export interface ExtensionEvent {
   readonly verdicts: readonly Verdict[];
 }
 
-/** Published when a lock expires or is lost before it is released. Its signal aborts at the same time. */
+/** Published when a lock expires or is lost, which aborts its signal, and when a release finds that the lock was lost. */
 export interface LossEvent {
   readonly kind: 'loss';
   /** The names of the lock's resources. */

@@ -199,6 +199,13 @@ export function areClientsReconnecting({ batchers, quorum }: QuorumContext): boo
   return count > quorum.mayBeSilent;
 }
 
+/** Returns how often the clients have reconnected, in total. */
+export function countReconnects({ batchers }: QuorumContext): number {
+  let count = 0;
+  for (let i = 0; i < batchers.length; i++) count += batchers[i]!.reconnectCount;
+  return count;
+}
+
 /** Returns the verdicts of a call that gives up because its clients are closed. It keeps a client's own error. */
 export function closedVerdicts({ batchers }: QuorumContext, last: readonly Verdict[]): readonly Verdict[] {
   return batchers.map(({ instance }, index): Verdict => {

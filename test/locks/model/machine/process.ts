@@ -302,6 +302,7 @@ export class RunningProcess {
     return {
       name: `i${server + 1}`,
       isCluster: this.#setup.isCluster,
+      showsResends: true,
       evaluate,
       evaluateOnDisk: createEvaluateOnDisk({
         withConnection: withSingleConnection({ evaluate, send }),

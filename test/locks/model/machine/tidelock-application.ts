@@ -24,7 +24,7 @@ export const OLDER_CLIENTS = {
 };
 export type Release = keyof typeof OLDER_CLIENTS;
 
-type Locks = Pick<QuorumLocks, 'acquire' | 'using' | 'adopt'> &
+type Locks = Pick<QuorumLocks, 'acquire' | 'using' | 'adopt' | 'counters'> &
   Pick<Redlock, 'runOnce' | 'forceRelease' | 'elect'>;
 
 /** The names of the locks that a process holds without using them. The properties ignore them. */
@@ -46,6 +46,9 @@ export function createLocks(
     acquire: locks.acquire.bind(locks),
     using: locks.using.bind(locks),
     adopt: locks.adopt.bind(locks),
+    get counters() {
+      return locks.counters;
+    },
     runOnce: (...given) => runOnce(locks, ...given),
     forceRelease: (...given) => forceRelease(locks, ...given),
     elect: (name, callback, terms = {}) => new Election(locks, name, callback, terms),
@@ -57,6 +60,9 @@ export class TidelockApplication extends Application<TidelockHandle> {
   #locks: Locks;
   readonly #clock: Clock;
   #election: Election | undefined;
+  /** The lock that was last released while it was valid, until the next call. Any further loss must be that lock's. */
+  #released: { readonly hold: Hold; readonly losses: number } | undefined;
+  #hasIdleLocks = false;
 
   constructor(create: () => Locks, clock: Clock) {
     super(clock);
@@ -68,6 +74,23 @@ export class TidelockApplication extends Application<TidelockHandle> {
   override stop(): void {
     super.stop();
     void this.#election?.resign();
+  }
+
+  /** Also reports a loss that a release has revealed. */
+  override observe(): Hold | undefined {
+    if (this.#released !== undefined && this.#locks.counters.losses > this.#released.losses) {
+      this.reports.push({ kind: 'lost', hold: this.#released.hold });
+      this.#released = undefined;
+    }
+    return super.observe();
+  }
+
+  override call(operation: Operation): void {
+    const hold = operation.kind === 'release' ? this.held?.view() : undefined;
+    // The idle locks of `fill` can expire at any time.
+    this.#released = hold && !this.#hasIdleLocks ? { hold, losses: this.#locks.counters.losses } : undefined;
+    this.#hasIdleLocks ||= operation.kind === 'fill';
+    super.call(operation);
   }
 
   protected async acquire({ kind: _, name, ...terms }: Acquisition, signal: AbortSignal) {

@@ -92,6 +92,7 @@ export const NEEDS: Record<Assumption, readonly [Property, Omit<Outline, 'large'
       small: [1, 2, 0, 1],
     },
   ],
+  'own-identity': ['one holder', { areClones: true, setup: [], moves: ['try'], small: [2, 0, 0, 0] }],
   identifiable: [
     'one holder',
     { identity: 'none', setup: [...HALF_WARM, HELD], moves: ['try', 'restart older'], small: [1, 1, 1, 0] },

@@ -17,6 +17,7 @@ export const ASSUMPTIONS = [
   'token-rate',
   'records-survive',
   'same-setup',
+  'own-identity',
   'identifiable',
   'no-eviction',
   'aof-intact',

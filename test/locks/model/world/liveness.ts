@@ -3,13 +3,13 @@
  * resume. A crashed minority stays down. Then a call must succeed within a fixed time.
  */
 import { NAMES } from '../machine/process.ts';
-import type { Operation, Report } from '../machine/protocol.ts';
+import type { Hold, Operation, Report } from '../machine/protocol.ts';
 import { fieldOf } from '../machine/server.ts';
 import { GRACE_MS, OLD_MASTER_MS, PERMITS, RETRY_MS } from './assumption.ts';
 import { crash, restart } from './fault.ts';
 import { entriesOf, holdersIn, isLockKey, timeAfter } from './host.ts';
 import { recordOf } from './invariant.ts';
-import { holdOf, type Property } from './property.ts';
+import { holdOf, lockNamesOf, type Property } from './property.ts';
 import { Run } from './run.ts';
 import { allowsClientInfo, isDurable, neighbourOf, optionsOf } from './setting.ts';
 import type { Server } from './state.ts';
@@ -26,6 +26,7 @@ export type Goal =
   | 'permit'
   | 'leader'
   | 'force'
+  | 'takeover'
   | 'job'
   | 'ticket';
 
@@ -172,6 +173,21 @@ export const PROBES: Readonly<Record<Goal, (run: Run) => void>> = {
     );
     checkHolderNoticesLoss(run, token);
   },
+  takeover: (run) => {
+    const isConnected = isFlowing(run) && run.state.links.flat().every(({ to }) => to === 'master');
+    const clients = [...run.state.clients.keys()].filter((client) => isIdle(run, client));
+    const believed = (client: number) => {
+      const { hold } = run.client(client).state.output;
+      return hold !== undefined && hold.untilMs > run.state.nowMs ? hold : undefined;
+    };
+    for (const holder of isConnected ? clients : []) {
+      const hold = believed(holder);
+      const isLater = (rival?: Hold) => hold !== undefined && rival !== undefined && isSuccessor(rival, hold);
+      if (hold === undefined || !clients.some((client) => isLater(holdOf(run, client)))) continue;
+      const wanted = hold.isRenewed ? 'threw' : 'lost';
+      expect(run, holder, { kind: 'release' }, wanted, 'a holder learns of its loss');
+    }
+  },
   job: (run) => {
     const client = heal(run);
     if (client === undefined) return;
@@ -203,6 +219,11 @@ export const PROBES: Readonly<Record<Goal, (run: Run) => void>> = {
     );
   },
 };
+
+function isSuccessor(rival: Hold, hold: Hold): boolean {
+  const isSameLock = lockNamesOf(rival).some((name) => lockNamesOf(hold).includes(name));
+  return isSameLock && !(rival.isShared && hold.isShared) && (rival.token ?? 0) > (hold.token ?? 0);
+}
 
 /** Checks that the holder of a removed lock finds out: at once if it extends the lock, and soon if it doesn't. */
 function checkHolderNoticesLoss(run: Run, token: number): void {

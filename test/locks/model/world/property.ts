@@ -131,16 +131,13 @@ export function checkReport(run: Run, client: number, report: Report): void {
 
 function faultIn(run: Run, client: number, report: Report): readonly [Property, string] | undefined {
   const { state, setting } = run;
-  const { ticket, runs, hasLoss } = state.ledger;
+  const { ticket, runs } = state.ledger;
   if (report.kind === 'crashed') return ['no unexpected error', `gets the error "${report.error}"`];
   if (report.kind === 'unjustified')
     return setting.checksInvariants ? ['clients keep their invariants', report.text] : undefined;
   if (!('hold' in report)) return undefined;
   if (report.kind === 'threw')
-    // Like redlock 5, the drop-in throws if its release only reaches the server after the lock has expired.
-    return hasLoss ||
-      isTargeted(state.ledger, report.hold) ||
-      (setting.libraries.length > 0 && state.nowMs >= report.hold.untilMs)
+    return mayThrow(run, report.hold)
       ? undefined
       : ['using returns the result of its callback', `gets the error "${report.error}" from using`];
   const { minValidityMs = 0 } = optionsOf(setting, client);
@@ -150,8 +147,7 @@ function faultIn(run: Run, client: number, report: Report): readonly [Property, 
     return ['one holder', "gets a permit that the semaphore doesn't have"];
   if (report.kind === 'extended') return undefined;
   if (report.kind === 'lost')
-    // `tolerate` keeps others out, but without a grace period the holder can't reclaim its lock.
-    return isTargeted(state.ledger, report.hold) || hasSkippedGrace(state.ledger, report.hold)
+    return mayBeLost(state.ledger, report.hold)
       ? undefined
       : ['holders keep their locks', 'loses its lock before its deadline'];
   if (report.kind === 'adopted' && ticket?.isAdopted === true)
@@ -172,6 +168,18 @@ function faultIn(run: Run, client: number, report: Report): readonly [Property, 
   return isOvertaken || isIncreasing(state.ledger, report.hold)
     ? undefined
     : ['increasing tokens', 'gets a fencing token that is not larger than an earlier one'];
+}
+
+/** `tolerate` keeps others out, but without a grace period the holder can't reclaim its lock. */
+function mayBeLost(ledger: Ledger, hold: Hold): boolean {
+  return isTargeted(ledger, hold) || hasSkippedGrace(ledger, hold);
+}
+
+/** Whether `using` may throw although its callback has returned in time. */
+function mayThrow({ state, setting }: Run, hold: Hold): boolean {
+  if (mayBeLost(state.ledger, hold)) return true;
+  // Like redlock 5, the drop-in throws whenever its release misses the lock, even if that is because it came too late.
+  return setting.libraries.length > 0 && (state.ledger.hasLoss || state.nowMs >= hold.untilMs);
 }
 
 function changesBy(run: Run, client: number, report: Report): Partial<Ledger> {

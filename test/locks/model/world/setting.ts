@@ -42,6 +42,8 @@ export interface Deployment {
   readonly isSynced: boolean;
   /** Whether they have I/O threads, and so can reply before a write is in the AOF. */
   readonly hasIoThreads: boolean;
+  /** Whether all clients were restored from one memory snapshot, and so have drawn the same random names. */
+  readonly areClones: boolean;
   readonly options: ProcessSetup['options'];
   /** Further options of each client. */
   readonly clientOptions: readonly ProcessSetup['options'][];

@@ -7,6 +7,7 @@ import type { ScriptName } from '../../../../src/locks/redlock/core/script.ts';
 import { createCachingEngine } from '../../../support/compile-cache.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../../../support/redis/oracle.ts';
 import {
+  missedRelease,
   type RawServer,
   type ScriptServer as Server,
   serverOf,
@@ -162,7 +163,7 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
   });
 
   it('rejects a delayed acquire request that arrives shortly after the release of the same lock', async () => {
-    expect(await locks.release('a', 'me')).toEqual(['released', 0]);
+    expect(await locks.release('a', 'me')).toEqual(missedRelease(version));
     expect(await locks.acquire('a', 'me')).toEqual(['released']);
     expect(await locks.join('a', 'me', 1_000, 101)).toEqual(['released']);
     expect(await locks.acquire('a', 'you')).toEqual(['granted', 101]);
@@ -192,7 +193,7 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
 
   it("releases a lock only for the holder's value", async () => {
     await locks.acquire('a', 'me');
-    expect(await locks.release('a', 'you')).toEqual(['released', 0]);
+    expect(await locks.release('a', 'you')).toEqual(missedRelease(version, { holderToken: 101 }));
     expect(await call('GET', 'lock:{a}')).toBe('me|101');
   });
 
@@ -254,7 +255,7 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
   it("doesn't mistake another application's string for the caller's own lock", async () => {
     await call('SET', 'lock:{a}', 'me');
     expect(await locks.acquire('a', 'me')).toEqual(['held', -1, 100]);
-    expect(await locks.release('a', 'me')).toEqual(['released', 0]);
+    expect(await locks.release('a', 'me')).toEqual(missedRelease(version));
   });
 
   it("grants nothing if the server's lock metadata key is missing", async () => {

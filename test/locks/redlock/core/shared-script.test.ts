@@ -6,6 +6,7 @@ import { parseAnswers } from '../../../../src/locks/redlock/core/reply.ts';
 import type { ScriptName } from '../../../../src/locks/redlock/core/script.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../../../support/redis/oracle.ts';
 import {
+  missedRelease,
   type RawServer,
   type ScriptArguments,
   type ScriptServer as Server,
@@ -75,7 +76,7 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
     expect(await call('PTTL', LOCK)).toEqual(near(20_000));
     expect(await acquire('w')).toEqual(['held', near(20_000), 501, 'readers']);
     expect(await release('r1')).toEqual(['released', 1]);
-    expect(await release('r1')).toEqual(['released', 0]);
+    expect(await release('r1')).toEqual(missedRelease(version, { counter: 501 }));
     expect(await release('r2')).toEqual(['released', 1]);
     expect(await call('EXISTS', LOCK)).toBe(0);
     expect(await acquire('w')).toEqual(['granted', 502]);
@@ -84,7 +85,7 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
   });
 
   it('rejects a read lock request that arrives after its release, or on a server that has lost its data', async () => {
-    expect(await release('r1')).toEqual(['released', 0]);
+    expect(await release('r1')).toEqual(missedRelease(version));
     expect(await share('r1')).toEqual(['released']);
     await call('DEL', 'lock:record');
     expect(await share('r2')).toEqual(['amnesiac']);
