@@ -93,6 +93,7 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'base/structs/hash-table/hash.ts seedOfProcess': 'a random number that has no visible effect',
   'base/input/warning.ts printedWarnings':
     'a warning is printed once per process, however many Redlock objects it has',
+  'locks/node-redlock/ignored-settings.ts meantNames': 'a bounded cache of a pure function',
   'embedded/network/ioredis-connector.ts queuesByCore': 'one entry for each engine, held weakly',
   'vm/error/error.ts currentRecorder': 'set by code that enters a VM, and restored afterwards',
   'vm/value/hash.ts usesValkeyTables': 'set by code that enters a VM, and restored afterwards',

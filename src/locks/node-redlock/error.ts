@@ -145,7 +145,7 @@ export type ServerVerdict = Verdict | ReleaseVerdict;
 
 /** @param replies in the order of `clients` */
 export function statsOf(
-  clients: readonly Client[],
+  { clients, votes }: { readonly clients: readonly Client[]; readonly votes: number },
   replies: readonly ServerVerdict[],
   resources: number,
 ): ExecutionStats {
@@ -160,7 +160,7 @@ export function statsOf(
   }
   return hideVoters({
     membershipSize: clients.length,
-    quorumSize: Math.floor(clients.length / 2) + 1,
+    quorumSize: votes,
     votesFor,
     votesAgainst,
   });

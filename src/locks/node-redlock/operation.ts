@@ -7,7 +7,7 @@ import { LinkedList } from '../../base/structs/linked-list.ts';
 import type { World } from '../../base/world.ts';
 import { driftAllowanceMs } from '../redlock/core/ballot.ts';
 import { Deadline } from '../redlock/core/deadline.ts';
-import { recoveryReadCountOf } from '../redlock/core/quorum.ts';
+import { isQuorum, quorumOf, recoveryReadCountOf } from '../redlock/core/quorum.ts';
 import { LockLost, LockUnavailable, type Verdict } from '../redlock/error.ts';
 import { pauseLeftMs } from '../redlock/failure/advice.ts';
 import { extendWithCheckedTtl } from '../redlock/hold/extension.ts';
@@ -69,6 +69,7 @@ export class Operation implements RetryPolicy {
   #outageCount = 0;
   #stallCount = 0;
   #startMs = 0;
+  #outageSinceMs: number | undefined;
   #graceWait: GraceWait | undefined;
 
   constructor(redlock: LockOwner, quorum: PlainQuorum, settings: FullSettings, resources: string[]) {
@@ -117,9 +118,16 @@ export class Operation implements RetryPolicy {
         if (!(error instanceof LockUnavailable)) throw error;
         const nextWaitMs = await this.#prepareRetry(error, waitMs, firstWaitMs);
         if (nextWaitMs === undefined) throw await this.#giveUp(error, duration);
+        this.#warnIfOutageIsLong(error);
         waitMs = nextWaitMs;
       }
     }
+  }
+
+  #warnIfOutageIsLong(error: LockUnavailable): void {
+    this.#outageSinceMs = error.isContention ? undefined : (this.#outageSinceMs ?? this.#world.monotonicMs());
+    if (this.#outageSinceMs !== undefined)
+      this.#quorum.locks.outage.warnIfLong(this.#outageSinceMs, error.verdicts, () => error);
   }
 
   /** Waits for the shared probe instead of queueing a request. If the clients reject it, that is a failed attempt. */
@@ -131,8 +139,7 @@ export class Operation implements RetryPolicy {
       return;
     }
     this.onRefusal(verdicts);
-    const [resources, { votes }] = [this.#sortedResources, this.#quorum.locks.quorum];
-    throw new LockUnavailable({ resources, reason: 'refused', verdicts, quorum: votes, attempts: 1 });
+    throw this.#quorum.createOutageError(this.#sortedResources, verdicts);
   }
 
   /** Resolves to how long the next try may wait for the lock, or to undefined if the retries are used up. */
@@ -233,9 +240,10 @@ export class Operation implements RetryPolicy {
 
   /** A caller that has only waited behind others in this process has no votes of its own, but the lock was held. */
   #createQueuedStats(): ExecutionStats {
-    const { clients, locks } = this.#quorum;
-    const replies = locks.instances.map((instance): ServerVerdict => ({ instance, kind: 'lost' }));
-    return statsOf(clients, replies, this.#sortedResources.length);
+    const replies = this.#quorum.locks.instances.map(
+      (instance): ServerVerdict => ({ instance, kind: 'lost' }),
+    );
+    return statsOf(this.#quorum, replies, this.#sortedResources.length);
   }
 
   async extend(lock: Lock, duration: number): Promise<Lock> {
@@ -281,11 +289,15 @@ export class Operation implements RetryPolicy {
     const wasValid = start < expiration && (!isOwn || held.lossRecord?.reason === 'released');
     const gone = verdicts.filter(({ kind }) => kind === 'gone').length;
     // As in redlock, the lock counts as lost if no majority had it, even if `tolerate` asks for more servers.
-    if (!wasValid || 2 * gone >= this.#quorum.locks.quorum.instances) {
-      this.#recordFailedAttempt(verdicts);
-      throw this.#createNoQuorumError();
-    }
-    return this.#confirmRelease(lock, { start, expiration }, verdicts);
+    const { instances } = this.#quorum.locks.quorum;
+    if (wasValid && isQuorum(quorumOf(instances), instances - gone))
+      return this.#confirmRelease(lock, { start, expiration }, verdicts);
+    this.#recordFailedAttempt(verdicts);
+    const known = isOwn && held.lossRecord?.reason !== 'released' ? held.lossRecord?.loss : held?.takeover;
+    const reason = expiration === 0 ? 'released' : wasValid ? 'lost' : 'expired';
+    throw this.#createNoQuorumError(
+      known ?? new LockLost({ resources: this.#sortedResources, reason, atMs: start }),
+    );
   }
 
   /**
@@ -357,7 +369,7 @@ export class Operation implements RetryPolicy {
 
   #createLock(heldLock: HeldLock, settings: Settings | undefined): Lock {
     const computeAttempts = () => {
-      const last = statsOf(this.#quorum.clients, heldLock.latestRound.verdicts, this.#sortedResources.length);
+      const last = statsOf(this.#quorum, heldLock.latestRound.verdicts, this.#sortedResources.length);
       return [...this.#failedAttempts, last].map((stats) => Promise.resolve(stats));
     };
     const state = new AcquiredLockState(heldLock, computeAttempts);
@@ -396,7 +408,7 @@ export class Operation implements RetryPolicy {
 
   /** Emits an event for each vote against. */
   #emitVoteErrors(replies: readonly ServerVerdict[]): ExecutionStats {
-    const stats = statsOf(this.#quorum.clients, replies, this.#sortedResources.length);
+    const stats = statsOf(this.#quorum, replies, this.#sortedResources.length);
     if (stats.votesAgainst.size === 0) return stats;
     for (const error of stats.votesAgainst.values()) {
       if (this.#redlock.listenerCount('error') > 0) this.#redlock.emit('error', error);

@@ -18,8 +18,10 @@ import {
   releaseRequest,
 } from '../redlock/core/request.ts';
 import { loadScripts, type Scripts } from '../redlock/core/script.ts';
+import type { Vote } from '../redlock/core/vote.ts';
 import { worldOfClients } from '../redlock/engine-synced-clock.ts';
-import type { Verdict } from '../redlock/error.ts';
+import { LockUnavailable, type Verdict } from '../redlock/error.ts';
+import { buildAdvice } from '../redlock/failure/advice.ts';
 import { isSoleHolder, type LockView } from '../redlock/hold/lock-view.ts';
 import { type Release, releaseClaim } from '../redlock/hold/release.ts';
 import { warnOfDatabase } from '../redlock/instance/warning.ts';
@@ -45,7 +47,7 @@ import { RoundRunner } from '../redlock/voting/round-runner.ts';
 import { verdictOf } from '../redlock/voting/verdict.ts';
 import type { Client } from './error.ts';
 import { type Lock as DropInLock, parseLockValue } from './lock.ts';
-import { type FullSettings, isSameQuorum, pickSafetyOptions } from './settings.ts';
+import { type FullSettings, isSameQuorum, MAX_DATABASE, pickSafetyOptions } from './settings.ts';
 import { ShardCheck } from './shard-check.ts';
 
 const DEFAULT_PREFIX = 'tidelock:';
@@ -82,7 +84,7 @@ export class PlainQuorum {
     this.clients = clients;
     this.#keyPrefix = keyPrefixOf(clients, instances);
     const databases = clients.map((client) => db ?? databaseOf(client));
-    if (db === undefined) for (const database of databases) if (database !== 0) warnOfDatabase(database);
+    if (db === undefined) for (const each of databases) if (each !== 0) warnOfDatabase(each, MAX_DATABASE);
     this.locks = new QuorumLocks(
       withDatabaseVotes(instances, databases),
       {
@@ -109,6 +111,11 @@ export class PlainQuorum {
       awaitsSlowReplies: true,
       waitsOutGrace: false,
     };
+  }
+
+  /** How many servers must grant a lock. */
+  get votes(): number {
+    return this.locks.quorum.votes;
   }
 
   /**
@@ -195,16 +202,42 @@ export class PlainQuorum {
       else replied.add(instance);
       if (isDecided()) wake();
     };
+    const listVerdicts = (silence: Vote | { kind: 'unanswered' }) =>
+      batchers.map(({ instance }, index) => {
+        const cause = rejected.get(index);
+        if (cause !== undefined) return verdictOf(instance, { kind: 'down', cause });
+        return verdictOf(instance, replied.has(index) ? { kind: 'unanswered' } : silence);
+      });
+    const sinceMs = settings.world.monotonicMs();
     for (let checks = 0; !isDecided() && !areClientsClosed(context); checks++) {
+      const verdicts = listVerdicts({
+        kind: 'timed-out',
+        afterMs: Math.round(settings.world.monotonicMs() - sinceMs),
+      });
+      this.locks.outage.warnIfLong(sinceMs, verdicts, () => this.createOutageError(resources, verdicts));
       if (checks % CHECKS_PER_RESEND === 0) for (const batcher of batchers) batcher.send(request, onAnswer);
       await sleep(settings.world, CLOSED_CHECK_INTERVAL_MS, cancellations.forSignal(undefined), waker);
     }
     if (replied.size >= quorum.votes) return undefined;
-    const verdicts = batchers.map(({ instance }, index) => {
-      const cause = rejected.get(index);
-      return verdictOf(instance, cause === undefined ? { kind: 'unanswered' } : { kind: 'down', cause });
+    return closedVerdicts(context, listVerdicts({ kind: 'unanswered' }));
+  }
+
+  /** Returns the error for the verdicts of a probe, with the advice that a failed attempt would have. */
+  createOutageError(resources: readonly string[], verdicts: readonly Verdict[]): LockUnavailable {
+    const { context } = this.locks;
+    const advice = buildAdvice(
+      verdicts,
+      context,
+      context.batchers.map(({ instance }) => instance),
+    );
+    return new LockUnavailable({
+      resources,
+      reason: 'refused',
+      verdicts,
+      quorum: this.votes,
+      attempts: 1,
+      advice,
     });
-    return closedVerdicts(context, verdicts);
   }
 
   /** When a quorum last failed to reply in time, on the monotonic clock. */
@@ -312,7 +345,7 @@ export function getSharedQuorum(
   for (const client of clients) node = node.next.get(client) ?? addQuorumCacheNode(node, client);
   for (const entry of node.quorums) if (isSameQuorum(entry.settings, settings)) return entry.quorum;
   const quorum = new PlainQuorum([...clients], settings, overrides ?? {});
-  node.quorums.push({ settings: { ...settings }, quorum });
+  node.quorums.push({ settings: { ...settings, ...pickSafetyOptions(settings) }, quorum });
   return quorum;
 }
 

@@ -1,5 +1,7 @@
 /** The settings of the drop-in for `redlock`, with that package's defaults. */
+
 import { checkPrefix, type RedlockOptions } from '../redlock/option.ts';
+import { warnOfIgnoredSettings } from './ignored-settings.ts';
 
 /** The options of `tidelock/redlock` on which a guarantee depends. `driftFactor` stands for `clockRateBound`. */
 const SAFETY_OPTION_NAMES = [
@@ -13,11 +15,7 @@ const SAFETY_OPTION_NAMES = [
 type SafetyOptions = Pick<RedlockOptions, (typeof SAFETY_OPTION_NAMES)[number]>;
 
 /** Settings for a `Redlock`, or for one call. */
-export interface Settings
-  extends Pick<
-    RedlockOptions,
-    'restart' | 'quarantineNewServers' | 'maxTtlMs' | 'tolerate' | 'waitForDisk' | 'label'
-  > {
+export interface Settings extends SafetyOptions, Pick<RedlockOptions, 'label'> {
   /**
    * The fraction of a lock's duration that is subtracted for clock drift.
    * @defaultValue `0.01`
@@ -80,22 +78,30 @@ const DEFAULT_SETTINGS: FullSettings = Object.freeze({
   automaticExtensionThreshold: 500,
 });
 
+const SETTING_NAMES: readonly string[] = [
+  ...Object.keys(DEFAULT_SETTINGS),
+  ...SAFETY_OPTION_NAMES,
+  ...['db', 'tidelockPrefix', 'allowShardingProxy', 'label'],
+];
+
+/** The largest value of the setting `db`, as in `@sesamecare-oss/redlock`. */
+export const MAX_DATABASE = 15;
+
 /** Returns the settings of a new `Redlock`. */
 export function initialSettings(given: Settings | undefined): FullSettings {
-  const { tidelockPrefix } = given ?? {};
+  const { tidelockPrefix, db } = given ?? {};
   if (tidelockPrefix !== undefined) checkPrefix('tidelockPrefix', tidelockPrefix);
-  const settings = {
-    ...withSettings(DEFAULT_SETTINGS, given),
+  const fixed = {
     ...(tidelockPrefix !== undefined && { tidelockPrefix }),
+    ...(db !== undefined && { db: Number.isInteger(db) && db >= 0 && db <= MAX_DATABASE ? db : 0 }),
   };
-  const db = given?.db;
-  if (db === undefined) return settings;
-  return { ...settings, db: Number.isInteger(db) && db >= 0 && db <= 15 ? db : 0 };
+  return { ...withSettings({ ...DEFAULT_SETTINGS, ...fixed }, given) };
 }
 
-/** Overrides settings. As in `redlock`, unknown names are ignored, and so is anything but a number for a number. */
+/** Overrides settings. As in `redlock`, it never throws for an unknown name, or for anything but a number in place of one. */
 export function withSettings(base: FullSettings, given: Settings | undefined): FullSettings {
   if (given === undefined || given === null || given === base) return base;
+  warnOfIgnoredSettings(given, base, SETTING_NAMES);
   const numberOf = (value: unknown, fallback: number) => (typeof value === 'number' ? value : fallback);
   const { label = base.label } = given;
   return {
@@ -116,25 +122,29 @@ export function withSettings(base: FullSettings, given: Settings | undefined): F
   };
 }
 
-/** Returns those that are set. */
+/** Returns those that are set. It copies `tolerate`, so that changing your object later can't change a cached quorum's key. */
 export function pickSafetyOptions(settings: Settings): SafetyOptions {
   const options: Record<string, unknown> = {};
-  for (const name of SAFETY_OPTION_NAMES) if (settings[name] !== undefined) options[name] = settings[name];
+  for (const name of SAFETY_OPTION_NAMES) {
+    const value = settings[name];
+    if (value !== undefined)
+      options[name] = typeof value === 'object' && value !== null ? { ...value } : value;
+  }
   return options;
 }
 
-/** Whether calls with these settings can share their locks' state. This runs for every call, so it has no loop. */
+/** Whether calls with these settings can share their locks' state. */
 export function isSameQuorum(a: FullSettings, b: FullSettings): boolean {
-  return (
-    a.driftFactor === b.driftFactor &&
-    a.db === b.db &&
-    a.tidelockPrefix === b.tidelockPrefix &&
-    a.restart === b.restart &&
-    a.quarantineNewServers === b.quarantineNewServers &&
-    a.maxTtlMs === b.maxTtlMs &&
-    a.waitForDisk === b.waitForDisk &&
-    (a.tolerate?.dataLoss ?? a.tolerate?.amnesia) === (b.tolerate?.dataLoss ?? b.tolerate?.amnesia)
-  );
+  if (a.driftFactor !== b.driftFactor || a.db !== b.db || a.tidelockPrefix !== b.tidelockPrefix) return false;
+  for (let i = 0; i < SAFETY_OPTION_NAMES.length; i++) {
+    const name = SAFETY_OPTION_NAMES[i]!;
+    if (name === 'tolerate' ? dataLossOf(a) !== dataLossOf(b) : a[name] !== b[name]) return false;
+  }
+  return true;
+}
+
+function dataLossOf({ tolerate }: FullSettings): number | undefined {
+  return tolerate?.dataLoss ?? tolerate?.amnesia;
 }
 
 export function maxRetriesOf({ retryCount }: FullSettings): number {

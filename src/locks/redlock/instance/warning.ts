@@ -71,12 +71,16 @@ export function warnOfDuplicateServer(names: readonly string[]): void {
 }
 
 /** Warns that the packages that the drop-in replaces keep the locks of this client in different databases. */
-export function warnOfDatabase(db: number): void {
+export function warnOfDatabase(db: number, maxSetting: number): void {
+  const otherwise =
+    db <= maxSetting
+      ? `add db: ${db} to silence this warning`
+      : `your setup is correct. The setting db only goes up to ${maxSetting}, so silence this warning with --disable-warning=TIDELOCK_DATABASE`;
   warnOnce(
     'TIDELOCK_DATABASE',
     `Your Redis client uses database ${db}, so tidelock/node-redlock stores its locks there, as redlock does. ` +
       '@sesamecare-oss/redlock stores them in database 0, and would not see them. If you are replacing that package, ' +
-      `add db: 0 to the settings. Otherwise add db: ${db} to silence this warning.`,
+      `add db: 0 to the settings. Otherwise ${otherwise}.`,
   );
 }
 

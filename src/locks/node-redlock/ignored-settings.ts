@@ -1,0 +1,90 @@
+/**
+ * Warns of settings that the drop-in ignores. `tidelock/redlock` throws for such mistakes, but the `redlock` package accepts
+ * them. Applications often pass it their whole configuration, so a name that resembles no setting isn't a mistake.
+ */
+import { nearestName } from '../../base/input/name-suggestion.ts';
+import { describeValue, describeWrongValue } from '../../base/input/option-value.ts';
+import { warnOfIgnoredInput } from '../../base/input/warning.ts';
+
+interface FixedSettings {
+  readonly db?: number | undefined;
+  readonly tidelockPrefix?: string | undefined;
+}
+
+type ValueCheck = (value: unknown, name: string, fixed: FixedSettings) => string | undefined;
+
+const checkNumber =
+  (min: number, max = Number.POSITIVE_INFINITY): ValueCheck =>
+  (value, name) => {
+    if (typeof value === 'number' && value >= min && value <= max) return undefined;
+    const range = max === Number.POSITIVE_INFINITY ? `of at least ${min}` : `from ${min} to ${max}`;
+    return describeWrongValue(name, `a number ${range}`, value);
+  };
+
+const checkType =
+  (type: 'string' | 'boolean', expected: string): ValueCheck =>
+  (value, name) =>
+    typeof value === type ? undefined : describeWrongValue(name, expected, value);
+
+/** The safety options need no check here, because a wrong value makes every call reject. */
+const VALUE_CHECKS: ReadonlyMap<string, ValueCheck> = new Map<string, ValueCheck>([
+  ['driftFactor', checkNumber(0, 0.5)],
+  ['retryCount', checkNumber(-1)],
+  ['retryDelay', checkNumber(0)],
+  ['retryJitter', checkNumber(0)],
+  ['automaticExtensionThreshold', checkNumber(0)],
+  ['label', checkType('string', 'a string')],
+  ['allowShardingProxy', checkType('boolean', 'true or false')],
+  [
+    'db',
+    (value, _, { db }) =>
+      value === db || (value === '0' && db === 0)
+        ? undefined
+        : `db is ${describeValue(value)}, but your locks are in ${db === undefined ? "the client's database" : `database ${db}`}. ` +
+          "Pass a number from 0 to 15 to the constructor, or leave db out to use the client's database",
+  ],
+  [
+    'tidelockPrefix',
+    (value, _, { tidelockPrefix }) =>
+      value === tidelockPrefix ? undefined : 'only the constructor reads tidelockPrefix',
+  ],
+]);
+
+/** The options of `tidelock/redlock` that protect something, but that the drop-in lacks. */
+const ADVICE_BY_NAME: ReadonlyMap<string, string> = new Map([
+  ['clockRateBound', 'set driftFactor to twice its value'],
+  ['quorum', 'use tolerate'],
+  ['maxHoldMs', 'only tidelock/redlock has it'],
+]);
+
+/** Every call can pass settings, so unknown names are only compared once. Forgetting one only costs time. */
+const meantNames = new Map<string, string | undefined>();
+const MAX_CACHED_NAMES = 1_024;
+
+/** @param fixed the settings that only the constructor reads */
+export function warnOfIgnoredSettings(
+  given: object,
+  fixed: FixedSettings,
+  knownNames: readonly string[],
+): void {
+  for (const name of Object.keys(given)) {
+    const isKnown = knownNames.includes(name);
+    const advice = isKnown ? undefined : adviseOnName(name, given, knownNames);
+    // Reading any other property of the application's configuration could run a getter.
+    const value: unknown = isKnown || advice !== undefined ? Reflect.get(given, name) : undefined;
+    if (value === undefined || value === null) continue;
+    const problem = advice ?? VALUE_CHECKS.get(name)?.(value, name, fixed);
+    if (problem !== undefined) warnOfIgnoredInput(`Redlock can't use the setting '${name}': ${problem}`);
+  }
+}
+
+function adviseOnName(name: string, given: object, knownNames: readonly string[]): string | undefined {
+  if (meantNames.size >= MAX_CACHED_NAMES) meantNames.clear();
+  if (!meantNames.has(name)) meantNames.set(name, nearestName(name, knownNames));
+  const meant = meantNames.get(name);
+  // A setting that is also there wasn't meant.
+  return (
+    ADVICE_BY_NAME.get(name) ??
+    (meant === undefined || meant in given ? undefined : `did you mean '${meant}'?`)
+  );
+}
