@@ -197,6 +197,11 @@ await redis.eval(script, 1, key, value, 60);`,
     bad: "local user = redis.call('HGETALL', KEYS[1])\nreturn user.name",
     good: "return redis.call('HGET', KEYS[1], 'name')",
   },
+  'flat-list-loop': {
+    why: '`pairs` yields the positions 1, 2, 3 and so on, and the fields and values in turn. The rule also covers `HSCAN`, `ZPOPMIN` and `WITHSCORES`. It only reports a loop that uses the position like a name, so it misses `for _, value in pairs(reply)`.',
+    bad: "local cart = redis.call('HGETALL', KEYS[1])\nfor item, count in pairs(cart) do\n  redis.call('HINCRBY', KEYS[2], item, count)\nend",
+    good: "local cart = redis.call('HGETALL', KEYS[1])\nfor i = 1, #cart, 2 do\n  redis.call('HINCRBY', KEYS[2], cart[i], cart[i + 1])\nend",
+  },
   'unpack-limit': {
     why: "`unpack` puts every element on Lua's stack, which has a fixed limit. The script passes your tests, then fails once the data has grown. `unpack(KEYS)` and `unpack(ARGV)` aren't reported.",
     bad: `local old = redis.call('ZRANGEBYSCORE', KEYS[1], 0, ARGV[1])\nif #old == 0 then return 0 end\n${REMOVE_OLD}`,

@@ -11,6 +11,7 @@ import { EMPTY_RANGE } from './rule/empty-range.ts';
 import { ENDLESS_LOOP } from './rule/endless-loop.ts';
 import { FIRST_LINE } from './rule/first-line.ts';
 import { FLAT_LIST } from './rule/flat-list.ts';
+import { FLAT_LIST_LOOP } from './rule/flat-list-loop.ts';
 import { FRACTION_ARGUMENT } from './rule/fraction-argument.ts';
 import { GLOBAL_WRITE } from './rule/global-write.ts';
 import { ID_AS_NUMBER } from './rule/id-as-number.ts';
@@ -93,6 +94,7 @@ export const RULES: Readonly<Record<RuleName, Rule>> = {
   'lost-digits': LOST_DIGITS,
   'position-zero': POSITION_ZERO,
   'flat-list': FLAT_LIST,
+  'flat-list-loop': FLAT_LIST_LOOP,
   'unpack-limit': UNPACK_LIMIT,
   'empty-list': EMPTY_LIST,
   'empty-range': EMPTY_RANGE,

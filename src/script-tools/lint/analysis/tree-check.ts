@@ -5,6 +5,7 @@ import type { Report, RuleName } from '../diagnostic/rule.ts';
 import { checkEmptyList } from '../rule/empty-list.ts';
 import { checkEmptyObject } from '../rule/empty-object.ts';
 import { checkEmptyRange } from '../rule/empty-range.ts';
+import { checkFlatListLoops } from '../rule/flat-list-loop.ts';
 import { checkIdAsNumber } from '../rule/id-as-number.ts';
 import { checkJsonNull } from '../rule/json-null.ts';
 import { checkLostError } from '../rule/lost-error.ts';
@@ -70,6 +71,7 @@ export function checkTree(tree: TreeIndex, report: Report, options: TreeOptions)
   });
   run(['timestamp-member'], () => checkTimestampMember(constant, { tree, texts: [text, hostText] }, report));
   run(['unknown-escape'], () => checkUnknownEscapes(tree, options, report));
+  run(['flat-list-loop'], () => checkFlatListLoops(tree, report));
   run(['json-null'], () => checkJsonNull(tree, report));
   if (callSites.length > 0) run(['missing-argument'], () => checkMissingArguments(callSites, tree, report));
   run(['value-in-keys'], () => checkValueInKeys(constant, tree, report));

@@ -66,6 +66,7 @@ export type RuleName =
   | 'lost-digits'
   | 'position-zero'
   | 'flat-list'
+  | 'flat-list-loop'
   | 'unpack-limit'
   | 'empty-list'
   | 'empty-range'

@@ -1,0 +1,94 @@
+/** Finds `for field, value in pairs(reply)` on a flat array reply, where the first variable is really a position. */
+import { advisoryRule, type Report } from '../diagnostic/rule.ts';
+import { constantInitializer } from '../syntax/json.ts';
+import { isRequest, requestIn, textOf, traceValue } from '../syntax/request.ts';
+import type { Call, Expression, Name } from '../syntax/tree.ts';
+import { calledName, type TreeIndex } from '../syntax/tree-index.ts';
+
+export const FLAT_LIST_LOOP = advisoryRule(
+  'a `pairs` loop that takes a flat array, such as the reply of HGETALL, for a map',
+);
+
+export function checkFlatListLoops(tree: TreeIndex, report: Report): void {
+  // Under RESP3, these replies are nested.
+  if (tree.nodes.some((node) => calledName(node)?.endsWith('.setresp'))) return;
+  for (const node of tree.nodes) {
+    if (node.kind !== 'each') continue;
+    const [iterator] = node.values;
+    if (iterator?.kind !== 'call' || !/^i?pairs$/.test(calledName(iterator) ?? '')) continue;
+    const command = findFlatReplyCommand(iterator.args[0]);
+    if (command === undefined) continue;
+    const position = node.variables[0]!;
+    const uses = tree.usesOf(position);
+    if (uses.some((use) => isUsedAsPosition(use, tree)) || !uses.some((use) => isUsedAsName(use, tree)))
+      continue;
+    const [name, value] = command.startsWith('h') ? ['field', 'value'] : ['member', 'score'];
+    report(
+      'flat-list-loop',
+      iterator.at,
+      `${command.toUpperCase()} returns a flat array, so '${position.name}' is 1, 2, 3 and so on, not a ${name}; use for i = 1, #reply, 2, with the ${name} in reply[i] and the ${value} in reply[i + 1]`,
+    );
+  }
+}
+
+/** Returns the command's name if an expression is a reply in which names and values alternate. */
+function findFlatReplyCommand(e: Expression | undefined): string | undefined {
+  const source = e && traceValue(e);
+  if (source?.kind === 'binary' && source.operator === 'or') return findFlatReplyCommand(source.left);
+  if (source?.kind === 'index') {
+    const name = requestIn(traceValue(source.object))?.name;
+    return (name === 'hscan' || name === 'zscan') && textOf(source.key) === '2' ? name : undefined;
+  }
+  const { name = '', args = [] } = requestIn(source) ?? {};
+  const hasPairs =
+    /^[hz]/.test(name) && args.slice(2).some((arg) => /^with(?:scores|values)$/i.test(textOf(arg) ?? ''));
+  return hasPairs || /^(?:hgetall|zpopmin|zpopmax)$/.test(name) ? name : undefined;
+}
+
+/** Arithmetic such as `i % 2`, or a comparison with a number or a length, shows that the author expects a position. */
+function isUsedAsPosition(use: Name, tree: TreeIndex): boolean {
+  const parent = tree.parentOf(use);
+  if (parent?.kind !== 'binary') return /^(?:math|bit)\./.test(calledName(parent) ?? '');
+  const other = parent.left === use ? parent.right : parent.left;
+  const isCount = other.kind === 'number' || (other.kind === 'unary' && other.operator === '#');
+  return /^[-+*/%]$/.test(parent.operator) || (isCount && parent.operator !== '..');
+}
+
+/** Whether a value is sent to Redis, collected, or handled as a string. Logging it or copying `list[i]` proves nothing. */
+function isUsedAsName(e: Expression, tree: TreeIndex): boolean {
+  const parent = tree.parentOf(e);
+  if (parent?.kind === 'local' || parent?.kind === 'assignment') {
+    const target = parent.kind === 'assignment' ? parent.targets[parent.values.indexOf(e)] : undefined;
+    const variable = target?.kind === 'name' ? target.variable : tree.variableInitializedBy(e);
+    const uses = variable === undefined ? [] : tree.usesOf(variable);
+    return (
+      uses.some((use) => isRequest(tree.parentOf(use))) && !uses.some((use) => isUsedAsPosition(use, tree))
+    );
+  }
+  if (parent?.kind === 'method') return parent.object === e;
+  if (parent?.kind === 'index') return parent.key === e && hasNamedFields(parent.object, tree);
+  if (parent?.kind === 'binary') {
+    if (parent.operator === '..') return isUsedAsName(parent, tree);
+    return /^[=~]=$/.test(parent.operator) && isString(parent.left === e ? parent.right : parent.left);
+  }
+  if (calledName(parent) === 'table.insert') return (parent as Call).args.at(-1) === e;
+  return isRequest(parent) || /^(?:tonumber|string\.(?!format|rep))/.test(calledName(parent) ?? '');
+}
+
+/** Whether an expression is a string literal, or an element of KEYS or ARGV. */
+function isString(e: Expression): boolean {
+  const source = constantInitializer(e) ?? e;
+  if (source.kind === 'string') return true;
+  return (
+    source.kind === 'index' && source.object.kind === 'name' && /^(?:KEYS|ARGV)$/.test(source.object.name)
+  );
+}
+
+/** Whether the script also uses a table with a name as the key, as in `user.email`. */
+function hasNamedFields(table: Expression, tree: TreeIndex): boolean {
+  if (table.kind !== 'name' || table.variable === undefined) return false;
+  return tree.usesOf(table.variable).some((use) => {
+    const parent = tree.parentOf(use);
+    return parent?.kind === 'index' && isString(parent.key);
+  });
+}
