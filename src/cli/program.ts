@@ -1,4 +1,5 @@
 /** Builds the commander program for `tidelock`. Each subcommand is defined in its own directory. */
+
 import { Command } from 'commander';
 import { VERSION } from '../base/package-version.ts';
 import { addBundleCommand } from './bundle/command.ts';
@@ -28,6 +29,7 @@ import { addRestoreCommand } from './restore/command.ts';
 import { addSentinelCommand } from './sentinel/command.ts';
 import { addServeCommand } from './serve/command.ts';
 import { hideSecrets } from './terminal/output.ts';
+import { addUsageChecks } from './usage/check-usage.ts';
 
 type Subcommands = Readonly<Record<string, (program: Command) => void>>;
 
@@ -99,7 +101,7 @@ Examples:
     program.commandsGroup(heading);
     for (const [name, add] of Object.entries(group)) if (name === called || !isKnown) add(program);
   }
-  return program
+  return addUsageChecks(program)
     .commandsGroup('Get help:')
     .helpCommand('help [command]', "Show a command's options and examples");
 }

@@ -36,7 +36,7 @@ describe('tidelock eval', () => {
   it.concurrent.each<[title: string, args: string[], stdout: string, stdin?: string]>([
     [
       'separates keys from arguments at the comma',
-      [echo, 'k1', 'k2', ',', 'a1', '-5', '--raw'],
+      ['--', echo, 'k1', 'k2', ',', 'a1', '-5', '--raw'],
       'k1\nk2\na1\n-5\n--raw\n',
     ],
     ['treats all arguments as keys if there is no comma', [echo, 'k1', 'k2'], 'k1\nk2\n\n'],
@@ -57,6 +57,14 @@ describe('tidelock eval', () => {
     ],
   ])('%s', async (_title, args, stdout, stdin) => {
     expect(await tidelock.run(['eval', ...args], stdin)).toEqual({ code: 0, stdout, stderr: '' });
+  });
+
+  it('passes its own option to the script if it comes after the script, and warns', async () => {
+    expect(await tidelock.run(['eval', echo, ',', '-5', '--raw'])).toEqual({
+      code: 0,
+      stdout: '\n-5\n--raw\n',
+      stderr: expect.stringMatching(/^Warning: --raw is passed to the script.*\n$/),
+    });
   });
 
   it.concurrent.each<[title: string, words: string[], code: number, stdout: string]>([

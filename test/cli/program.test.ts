@@ -1,15 +1,7 @@
 import type { Command } from 'commander';
-import { describe, expect, it, vi } from 'vitest';
-import { splitArguments } from '../../src/base/split-arguments.ts';
+import { describe, expect, it } from 'vitest';
 import { createProgram } from '../../src/cli/program.ts';
-
-function commandsBelow(parent: Command): readonly Command[] {
-  return parent.commands.flatMap((command) => [command, ...commandsBelow(command)]);
-}
-
-function fullName({ parent }: Command, name: string): string {
-  return parent === null ? name : `${fullName(parent, parent.name())} ${name}`;
-}
+import { commandsBelow, parseCommandLine, pathOf, SILENT_RUN } from '../support/cli/parse-command-line.ts';
 
 function helpOf(command: Command): string {
   let help = '';
@@ -23,7 +15,7 @@ function examplesOf(command: Command): readonly string[] {
   return section.match(/(?<=^ {2}(?:[^#].*\| )?npx )tidelock .*/gm) ?? [];
 }
 
-const COMMANDS = commandsBelow(createProgram()).map((each) => [fullName(each, each.name()), each] as const);
+const COMMANDS = commandsBelow(createProgram()).map((each) => [`tidelock ${pathOf(each)}`, each] as const);
 
 describe.each(COMMANDS)('%s --help', (name, command) => {
   it('has a help group heading, a one-line summary and a longer description', () => {
@@ -37,17 +29,12 @@ describe.each(COMMANDS)('%s --help', (name, command) => {
     expect(all.filter(({ description }) => description === '').map((each) => each.name())).toEqual([]);
   });
 
-  it('has examples that the command accepts', async () => {
+  it('has examples that the command accepts without a warning', async () => {
     const examples = examplesOf(command);
     expect(examples).not.toEqual([]);
     for (const example of examples) {
       expect(`${example} `).toContain(`${name} `);
-      const program = createProgram();
-      const action = vi.fn();
-      for (const each of commandsBelow(program)) if (each.commands.length === 0) each.action(action);
-      for (const each of [program, ...commandsBelow(program)]) each.exitOverride();
-      await program.parseAsync(splitArguments(example)?.slice(1), { from: 'user' });
-      expect(action, example).toHaveBeenCalledOnce();
+      expect(await parseCommandLine(example.replace('tidelock ', '')), example).toEqual(SILENT_RUN);
     }
   });
 });

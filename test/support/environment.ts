@@ -13,3 +13,6 @@ delete process.env.GITHUB_ACTIONS;
 
 // Commands such as `tidelock exec` look for a server on port 6379, which belongs to the developer.
 process.env.TIDELOCK_LOCAL_PORT = '0';
+
+// The lock commands would use the developer's server, and `tidelock eval` would warn that it doesn't.
+delete process.env.REDIS_URL;

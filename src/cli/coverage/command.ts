@@ -1,7 +1,9 @@
 /** The `coverage` subcommand. Its options have the same names as in c8 and nyc. */
+
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
 import { addTestServerOptions } from '../exec/test-run.ts';
+import { declareUsage } from '../usage/declaration.ts';
 import { runWithCoverage } from './coverage.ts';
 
 const DEFAULT_INCLUDE = ['**/*.lua', JAVASCRIPT_FILES];
@@ -71,6 +73,21 @@ export function addCoverageCommand(program: Command): void {
     .option('--branches <percent>', 'fail if branch coverage is below this', parsePercent)
     .option('--check-coverage', 'same as --lines 90')
     .option('--per-file', 'apply the thresholds to each file instead of the total');
+  declareUsage(command, {
+    modes: [
+      {
+        when: ({ options: { lines, functions, branches, checkCoverage } }) =>
+          (lines ?? functions ?? branches ?? checkCoverage) === undefined,
+        ignores: ['--per-file'],
+        because: 'there is no threshold to check. Add one, such as --lines 80',
+      },
+      {
+        when: ({ options: { reporter, merge } }) => merge === undefined && reporter.join() === 'text',
+        ignores: ['--reports-dir'],
+        because: 'the text report is only printed. Add --reporter lcov or --reporter json',
+      },
+    ],
+  });
   addTestServerOptions(command)
     .passThroughOptions()
     .addHelpText(

@@ -11,6 +11,10 @@ export interface ServerUrl {
   readonly password?: string;
   /** The database number as written in the URL. The server validates it. */
   readonly db?: string;
+  /** The text after `?` or `#`, which doesn't affect the connection. */
+  readonly parameters: URLSearchParams;
+  /** Set if the URL names no host. */
+  readonly hasDefaultHost?: true;
 }
 
 const EXPECTED_URL_FORMS = 'expected redis://[[user:]password@]host[:port][/db], rediss://… or unix:///path';
@@ -28,16 +32,18 @@ export function parseServerUrl(text: string): ServerUrl {
   // The last @ ends the password, which may contain any character.
   const at = rest.lastIndexOf('@');
   const credentials = at < 0 ? {} : parseCredentials(rest.slice(0, at));
-  const place = rest.slice(at + 1).replace(/[?#].*$/s, '');
+  const [place = '', ...query] = rest.slice(at + 1).split(/[?#]/);
+  const common = { ...credentials, parameters: new URLSearchParams(query.join('&')) };
   if (kind === 'unix')
-    return { ...credentials, displayAddress: place, address: { path: tryDecodeUri(place) }, isTls: false };
+    return { ...common, displayAddress: place, address: { path: tryDecodeUri(place) }, isTls: false };
   const [, bracketed, bare = '', port = '', db = ''] =
     /^(?:\[([\da-f:.%\w]+)\]|([^:/[\]]*))(?::(\d+))?(?:\/(.*))?$/is.exec(place) ?? throwMalformedUrl(text);
   const host = (bracketed ?? bare) || DEFAULT_HOST;
   const portNumber = port === '' ? DEFAULT_PORT : Number(port);
   if (portNumber > 65535) throwMalformedUrl(text);
   return {
-    ...credentials,
+    ...common,
+    ...((bracketed ?? bare) === '' && { hasDefaultHost: true }),
     displayAddress: `${bracketed === undefined ? host : `[${host}]`}:${portNumber}`,
     address: { host, port: portNumber },
     isTls: kind === 'rediss',
@@ -45,33 +51,14 @@ export function parseServerUrl(text: string): ServerUrl {
   };
 }
 
-interface UrlOptionContext {
-  /** The name of the option that the URL came from, for the warning. */
-  readonly option: string;
-  /** Whether to warn about a password in the URL. `--no-auth-warning` turns this off. */
-  readonly authWarning: boolean;
-}
-
-/** Parses the URL given in an option. If it has no password, uses REDISCLI_AUTH as redis-cli does. */
-export function parseServerOption(text: string, { option, authWarning }: UrlOptionContext): ServerUrl {
-  const url = parseServerUrl(text);
-  if (url.password !== undefined) {
-    if (authWarning)
-      console.error(
-        `Warning: a password in ${option} is visible in the process list; use the environment variable REDISCLI_AUTH instead.`,
-      );
-    return url;
-  }
-  const password = process.env.REDISCLI_AUTH;
-  return password === undefined || password === '' ? url : { ...url, password };
-}
-
-/** Parses `user:password`, `:password`, or just `password`. */
+/** Parses `user:password`, `user:`, `:password`, or just `password`. */
 function parseCredentials(userInfo: string): Pick<ServerUrl, 'user' | 'password'> {
   const colon = userInfo.indexOf(':');
   const password = tryDecodeUri(userInfo.slice(colon + 1));
-  if (password === '') return {};
-  return colon <= 0 ? { password } : { user: tryDecodeUri(userInfo.slice(0, colon)), password };
+  return {
+    ...(colon > 0 && { user: tryDecodeUri(userInfo.slice(0, colon)) }),
+    ...(password !== '' && { password }),
+  };
 }
 
 function throwMalformedUrl(text: string): never {

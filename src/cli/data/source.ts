@@ -8,7 +8,7 @@ import { isAof, loadAofInto, warnAboutDroppedData } from './aof-contents.ts';
 import { resolveDataPath } from './data-path.ts';
 import { createLoadingBar } from './loading-bar.ts';
 import { loadFromServer } from './server-data.ts';
-import { parseServerOption } from './server-url.ts';
+import { parseServerOption } from './server-option.ts';
 
 export interface DataOptions {
   /** An RDB file, an AOF, a data directory, or the URL of a server. */
@@ -17,14 +17,19 @@ export interface DataOptions {
   readonly before?: readonly string[];
   /** The server version to emulate. */
   readonly compat?: CompatServer;
+  /** False hides the warning about a password in the URL. */
+  readonly authWarning?: boolean;
 }
 
 /**
  * Loads `data` into an empty engine, then runs the `before` commands.
  * @throws Error with a one-line message for the user
  */
-export async function seedEngine(engine: Engine, { data, before = [] }: DataOptions): Promise<void> {
-  if (data !== undefined) await loadData(engine, data);
+export async function seedEngine(
+  engine: Engine,
+  { data, before = [], authWarning }: DataOptions,
+): Promise<void> {
+  if (data !== undefined) await loadData(engine, data, authWarning);
   for (const line of before) {
     const [name, ...args] = splitArguments(fromText(line)) ?? [];
     if (name === undefined)
@@ -36,9 +41,14 @@ export async function seedEngine(engine: Engine, { data, before = [] }: DataOpti
 /** Matches the scheme at the start of a URL. */
 const URL_SCHEME_PATTERN = /^[a-z]+:\/\//i;
 
-async function loadData(engine: Engine, given: string): Promise<void> {
+async function loadData(engine: Engine, given: string, authWarning: boolean | undefined): Promise<void> {
   if (URL_SCHEME_PATTERN.test(given)) {
-    await loadFromServer(engine, parseServerOption(given, { option: '--data', authWarning: true }));
+    const ignoresDatabaseBecause =
+      'all databases are copied, and the script starts in database 0. Remove it, and call SELECT in the script';
+    await loadFromServer(
+      engine,
+      parseServerOption(given, { source: '--data', authWarning, ignoresDatabaseBecause }),
+    );
     return;
   }
   const { core } = engine;

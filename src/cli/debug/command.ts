@@ -1,10 +1,14 @@
 /** The `debug` subcommand and its options. */
+
 import type { Command } from 'commander';
 import { addTestServerOptions } from '../exec/test-run.ts';
 import { createCompatOption } from '../terminal/compat-option.ts';
 import { createBeforeOption, createDataOption } from '../terminal/data-option.ts';
 import { parsePort } from '../terminal/port.ts';
+import { declareUsage } from '../usage/declaration.ts';
 import { debug } from './debug.ts';
+import { isScript } from './target/script-argument.ts';
+import { SCRIPT_OR_COMMAND_USAGE } from './target/script-modes.ts';
 
 export function addDebugCommand(program: Command): void {
   const command = program
@@ -30,7 +34,22 @@ export function addDebugCommand(program: Command): void {
       'run as a Debug Adapter Protocol server for an editor, on this port or on standard input and output',
       parsePort,
     );
-  addTestServerOptions(command)
+  declareUsage(command, {
+    modes: [
+      {
+        when: ({ options }) => options.dap !== undefined,
+        usesOnly: ['--dap'],
+        because:
+          "with --dap, your editor chooses what to debug. Use the editor's launch configuration instead",
+      },
+      {
+        when: ({ operands: [first] }) => first !== undefined && !isScript(first),
+        ignores: ['--compat'],
+        because: 'you passed a command. Set the environment variable TIDELOCK_COMPAT instead',
+      },
+    ],
+  });
+  addTestServerOptions(declareUsage(command, SCRIPT_OR_COMMAND_USAGE))
     .passThroughOptions() // Parse options only before the script, so that `-5` after it is an argument.
     .addHelpText(
       'after',

@@ -1,8 +1,10 @@
 /** The `eval` subcommand. Its options have the same names as in redis-cli. */
+
 import type { Command } from 'commander';
 import { createCompatOption } from '../terminal/compat-option.ts';
 import { createBeforeOption, createDataOption } from '../terminal/data-option.ts';
 import { addTlsOptions } from '../terminal/tls-option.ts';
+import { declareUsage } from '../usage/declaration.ts';
 import { runScript } from './eval.ts';
 
 export function addEvalCommand(program: Command): void {
@@ -26,7 +28,7 @@ export function addEvalCommand(program: Command): void {
     .addOption(createCompatOption())
     .option('--raw', 'print the reply without types and quotes (the default when output is piped)')
     .option('--no-raw', 'print the reply with types and quotes (the default in a terminal)');
-  addTlsOptions(command)
+  declareUsage(addTlsOptions(command), { isScript: () => true })
     .passThroughOptions() // Parse options only before the script, so that `-5` after it is an argument.
     .addHelpText(
       'after',

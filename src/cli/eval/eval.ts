@@ -1,20 +1,30 @@
 /**
  * `tidelock eval`: runs a script or a library's function with keys and arguments, on a temporary engine or on a server.
  */
+
 import { type ByteString, bytes, fromText, toBuffer } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import { SYNCHRONOUS_PEER } from '../../embedded/core/client/session.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
+import { COVERAGE_DIRECTORY_ENV } from '../../embedded/engine/option/coverage-option.ts';
+import {
+  DEBUG_DIRECTORY_ENV,
+  FUZZ_DIRECTORY_ENV,
+  PORTABILITY_DIRECTORY_ENV,
+  PROFILE_DIRECTORY_ENV,
+} from '../../embedded/engine/script/instrumented-runner.ts';
 import { mapErrorLines } from '../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { formatReply, toResp2Reply } from '../../embedded/wire/format-reply.ts';
 import { readNamedScript } from '../../script-tools/project/named-script.ts';
 import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
-import { parseServerOption, type ServerUrl } from '../data/server-url.ts';
+import { parseServerOption } from '../data/server-option.ts';
+import type { ServerUrl } from '../data/server-url.ts';
 import { seedEngine } from '../data/source.ts';
 import { formatLogLine } from '../terminal/log-line.ts';
 import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
+import { printWarning } from '../usage/warning.ts';
 import { createFunctionCall, readVersionedLibrary } from './remote-function.ts';
 
 export interface EvalOptions extends TlsOptions {
@@ -37,11 +47,16 @@ export async function runScript(
   options: EvalOptions,
 ): Promise<void> {
   const url =
-    options.url === undefined ? undefined : parseServerOption(options.url, { ...options, option: '--url' });
+    options.url === undefined ? undefined : parseServerOption(options.url, { ...options, source: '--url' });
   const local = (['compat', 'data', 'before'] as const).find((name) => options[name] !== undefined);
   if (url !== undefined && local !== undefined)
     throw new Error(
       `--${local} cannot be combined with --url, because it only applies to the temporary server`,
+    );
+  // Reading the variable would turn a dry run into a write to a real server.
+  if (url === undefined && local === undefined && mayExpectRedisUrl())
+    printWarning(
+      'eval ignores REDIS_URL, and runs the script on a temporary, empty server. To use your server, write --url "$REDIS_URL" before the script. Otherwise, unset the variable.',
     );
   // A guessed script must not change real data.
   const whole = await readNamedScript(file, { mayGuess: url === undefined });
@@ -57,6 +72,18 @@ export async function runScript(
   for (const line of mapErrorLines(reply.text, whole)) console.error(line);
 }
 
+/** Commands such as `tidelock coverage` set REDIS_URL themselves, and also see the scripts on the temporary server. */
+function mayExpectRedisUrl(): boolean {
+  const recorders = [
+    COVERAGE_DIRECTORY_ENV,
+    DEBUG_DIRECTORY_ENV,
+    FUZZ_DIRECTORY_ENV,
+    PORTABILITY_DIRECTORY_ENV,
+    PROFILE_DIRECTORY_ENV,
+  ];
+  return Boolean(process.env.REDIS_URL) && !recorders.some((name) => process.env[name]);
+}
+
 function buildEvalRequest(script: ByteString, operands: readonly string[]): Request {
   return [bytes('EVAL'), script, ...withKeyCount(operands)];
 }
@@ -70,17 +97,10 @@ function withKeyCount(operands: readonly string[]): readonly ByteString[] {
 /**
  * Creates a temporary engine that prints its log to standard error, and returns a function that runs a request on it.
  */
-async function createEngineCaller({
-  compat,
-  data,
-  before,
-}: EvalOptions): Promise<(request: Request) => Reply> {
+async function createEngineCaller(options: EvalOptions): Promise<(request: Request) => Reply> {
+  const { compat, data, before } = options;
   const engine = new Engine(compat === undefined ? {} : { compat });
-  if (data !== undefined || before !== undefined)
-    await seedEngine(engine, {
-      ...(data !== undefined && { data }),
-      ...(before !== undefined && { before }),
-    });
+  if (data !== undefined || before !== undefined) await seedEngine(engine, options);
   engine.on('log', (line) => console.error(formatLogLine(line, new Date())));
   const { core } = engine;
   const session = core.clients.open(SYNCHRONOUS_PEER);

@@ -63,6 +63,7 @@ export function addServerOptions(command: Command): Command {
     .option(
       '--addresses <list>',
       'with --redirect, answer only at these comma-separated addresses, such as localhost:6379 (default: every address)',
+      (list) => list.split(','),
     )
     .option('--servers <count>', 'start this many independent servers on free ports', createCountParser(1))
     .option('-a, --requirepass <password>', 'password that clients must send (default: none)')

@@ -18,7 +18,7 @@ export async function exec(
 ): Promise<void> {
   const plan = planServices(options);
   // The servers in this process read the variable, and so do tests that load `tidelock/register`.
-  if (options.addresses !== undefined) process.env.TIDELOCK_ADDRESSES = options.addresses;
+  if (options.addresses !== undefined) process.env.TIDELOCK_ADDRESSES = options.addresses.join();
   const ports = listRequestedPorts(plan);
   await checkPortsAreFree(ports);
   const services: RunningService[] = [];

@@ -7,7 +7,7 @@ import type { GroupOptions } from '../../embedded/topology/option.ts';
 export interface ExecOptions {
   readonly port?: readonly number[];
   readonly redirect?: boolean;
-  readonly addresses?: string;
+  readonly addresses?: readonly string[];
   readonly servers?: number;
   readonly cluster?: boolean;
   readonly clusterPort?: number;

@@ -1,7 +1,9 @@
 /** The `fuzz` subcommand and its options. */
+
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { RULES } from '../../script-tools/lint/rule-table.ts';
 import { addServerOptions } from '../exec/command.ts';
+import { declareUsage } from '../usage/declaration.ts';
 import { fuzz } from './fuzz.ts';
 import { debugFinding, openFindingInPlayground } from './open-finding.ts';
 
@@ -53,6 +55,20 @@ export function addFuzzCommand(program: Command): void {
     .option('--debug <id>', 'open a finding of the last run in the debugger')
     .option('--play <id>', 'open a finding of the last run in the playground')
     .optionsGroup('Server options:');
+  declareUsage(command, {
+    modes: [
+      {
+        when: ({ options }) => options.debug !== undefined,
+        usesOnly: ['--debug'],
+        because: '--debug only opens a finding of the last run. To fuzz again, leave it out',
+      },
+      {
+        when: ({ options }) => options.debug === undefined && options.play !== undefined,
+        usesOnly: ['--play'],
+        because: '--play only opens a finding of the last run. To fuzz again, leave it out',
+      },
+    ],
+  });
   addServerOptions(command)
     .passThroughOptions()
     .addHelpText(

@@ -5,6 +5,7 @@ import { matrixHtml } from '../../test-tools/lab/report/matrix-html.ts';
 import { matrixMarkdown } from '../../test-tools/lab/report/matrix-markdown.ts';
 import { type LibraryTally, type PromiseTally, reportJson } from '../../test-tools/lab/report/tally.ts';
 import type { SearchResult } from '../../test-tools/lab/search/search.ts';
+import { untilInterrupted } from '../terminal/interrupt.ts';
 import { installedLibraries } from './list.ts';
 import type { SearchFlags } from './option.ts';
 import { searchLibrary } from './search.ts';
@@ -17,8 +18,10 @@ export interface CompareFlags extends SearchFlags {
 /** Prints the table as Markdown. Violations are the expected result here, so they don't affect the exit code. */
 export async function labCompare(flags: CompareFlags): Promise<void> {
   const tallies: LibraryTally[] = [];
-  for (const library of flags.libraries ?? installedLibraries())
-    tallies.push(withShrunkViolations(await searchLibrary(library, flags)));
+  await untilInterrupted(async (signal) => {
+    for (const library of flags.libraries ?? installedLibraries())
+      if (!signal.aborted) tallies.push(withShrunkViolations(await searchLibrary(library, flags, signal)));
+  });
   console.log(matrixMarkdown(tallies));
   await writeReport(flags.html, () => matrixHtml(tallies));
   await writeReport(flags.json, () => reportJson(tallies));

@@ -4,8 +4,8 @@ import type { Topology } from '../../test-tools/lab/instance/deployment.ts';
 import { renderReport } from '../../test-tools/lab/picture/page.ts';
 import { type Exploration, explore } from '../../test-tools/lab/search/explore.ts';
 import { FailureReporter } from '../../test-tools/lab/story/failure-reporter.ts';
+import { untilInterrupted } from '../terminal/interrupt.ts';
 import { openLibrary } from './installed-library.ts';
-import { untilInterrupted } from './interrupt.ts';
 import { createRunCounter } from './progress.ts';
 import { writeReport } from './write-report.ts';
 

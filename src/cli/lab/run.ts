@@ -1,4 +1,5 @@
 /** `tidelock lab run`: tests one library, and shows the first violation of each guarantee. */
+
 import { describeAssumptions } from '../../test-tools/lab/check/guarantee/violation.ts';
 import { bySeverity } from '../../test-tools/lab/check/severity.ts';
 import { renderReport } from '../../test-tools/lab/picture/page.ts';
@@ -8,6 +9,7 @@ import { type LibraryTally, type PromiseTally, reportJson } from '../../test-too
 import type { UncheckedGuarantees } from '../../test-tools/lab/search/coverage.ts';
 import type { SearchResult } from '../../test-tools/lab/search/search.ts';
 import { FailureReporter } from '../../test-tools/lab/story/failure-reporter.ts';
+import { untilInterrupted } from '../terminal/interrupt.ts';
 import type { SearchFlags } from './option.ts';
 import { searchLibrary } from './search.ts';
 import { writeReport } from './write-report.ts';
@@ -25,7 +27,7 @@ const FLAG_HINTS: UncheckedGuarantees = {
 
 /** Exits with code 1 if a guarantee was violated although all declared assumptions held. */
 export async function labRun(flags: RunFlags): Promise<void> {
-  const result = await searchLibrary(flags.library, flags);
+  const result = await untilInterrupted((signal) => searchLibrary(flags.library, flags, signal));
   const { tally } = result;
   const findings = result.findings.toSorted(bySeverity);
   console.log(formatSummary(result, flags));

@@ -29,6 +29,7 @@ export function addLintCommand(program: Command): void {
     .option(
       '-t, --target <names>',
       'comma-separated servers or services that the scripts must run on, such as redis7.2, valkey8, cluster or dragonfly',
+      (list) => list.split(','),
     )
     .addOption(
       new Option(

@@ -14,7 +14,7 @@ import { type FormatName, formatDiagnostics } from './format.ts';
 
 export interface LintFlags {
   readonly format: FormatName;
-  readonly target?: string;
+  readonly target?: readonly string[];
   readonly language?: string;
   readonly ignore?: readonly string[];
   readonly globals?: readonly string[];
@@ -77,7 +77,7 @@ function describeAdvisories(advisories: readonly FileDiagnostic[]): string {
 function optionsOf({ target, ignore, globals, language }: LintFlags): LintProjectOptions {
   return {
     ...(language === undefined ? {} : { language }),
-    ...(target === undefined ? {} : { target }),
+    ...(target === undefined ? {} : { target: target.join() }),
     ...(ignore === undefined ? {} : { ignore: ignore as readonly RuleName[] }),
     ...(globals === undefined ? {} : { globals }),
   };

@@ -1,13 +1,28 @@
 /** The `lock`, `locks`, `pause-locks` and `resume-locks` subcommands, and their options. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addTlsOptions } from '../terminal/tls-option.ts';
+import { declareUsage } from '../usage/declaration.ts';
+import { parseOptionsAfterFirstOperand } from '../usage/trailing-options.ts';
+import { printWarning } from '../usage/warning.ts';
 import { listLocks } from './list.ts';
-import { LockCommand } from './lock-command.ts';
 import { pauseLocks, resumeLocks } from './pause.ts';
 import { runLocked } from './run.ts';
+import { listServerUrls } from './server.ts';
 
 const MS_BY_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 const MAX_PAUSE_HOURS = 720;
+
+/**
+ * Without `--`, an option such as `-n` could be meant for either program, and a wrong guess is harmful both ways: rsync
+ * would lose its dry run, or the lock would be taken on another server. Don't add to this list: released command lines
+ * pass any other option on to their command, so it may only cause a warning.
+ */
+const REFUSED_AFTER_COMMAND = [
+  '--',
+  ...['--wait', '--no-wait', '--ttl', '--max-hold', '--label', '--leave-background', '--quiet'],
+  ...['--quarantine-new-servers', '--no-quarantine-new-servers', '--url', '--prefix', '--no-auth-warning'],
+  ...['--cacert', '--cert', '--key', '--sni', '--insecure'],
+];
 
 /** The options of `tidelock/redlock` on which a guarantee depends. */
 function addSafetyOptions(command: Command): Command {
@@ -36,8 +51,8 @@ function addSafetyOptions(command: Command): Command {
 }
 
 export function addLockCommand(program: Command): void {
-  const command = new LockCommand('lock')
-    .copyInheritedSettings(program)
+  const command = program
+    .command('lock')
     .passThroughOptions()
     .summary('Run a command while holding a lock')
     .description(
@@ -67,7 +82,8 @@ export function addLockCommand(program: Command): void {
       '-q, --quiet',
       'hide the messages that say what tidelock is waiting for; with --no-wait, print nothing if someone else holds the lock',
     );
-  program.addCommand(command);
+  parseOptionsAfterFirstOperand(command, (_, { followsSeparator }) => !followsSeparator);
+  declareUsage(command, { refusedAfterCommand: REFUSED_AFTER_COMMAND });
   addServerOptions(addSafetyOptions(command))
     .addHelpText(
       'after',
@@ -138,13 +154,14 @@ export function addResumeLocksCommand(program: Command): void {
 
 function addServerOptions(command: Command): Command {
   return addTlsOptions(
-    command
+    declareUsage(command, { mayBeEmpty: ['--prefix'] })
       .option(
         '-u, --url <url>',
         'the Redis server, as redis://[[user:]password@]host[:port][/db] or redis+sentinel://[[user:]password@]host[:port],…/master[/db]; repeat the option for a quorum of servers (default: REDIS_URL, or 127.0.0.1:6379)',
         (url, previous: readonly string[] = []) => [...previous, url],
       )
       .option('--prefix <prefix>', "prefix of the lock keys, including your client's keyPrefix", 'lock:'),
+    listServerUrls,
   );
 }
 
@@ -153,6 +170,11 @@ function parseDuration(text: string): number {
   const [, amount, unit = 's'] = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text) ?? [];
   if (amount === undefined)
     throw new InvalidArgumentError('Expected a duration, such as 500ms, 30s, 5m or 1h.');
+  // The library takes milliseconds, and a lock that lasts a thousand times too long blocks everyone.
+  if (/^[1-9]\d*000$/.test(text))
+    printWarning(
+      `a duration without a unit is in seconds, so ${text} is not ${text}ms. Write ${text}ms or ${text}s.`,
+    );
   return Math.round(Number(amount) * (MS_BY_UNIT[unit] ?? 1));
 }
 

@@ -14,6 +14,7 @@ import { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
 import { reportFatalError } from '../terminal/output.ts';
 import { exitCodeOf, onSignals, raiseAtExit, STOP_SIGNALS } from '../terminal/signal.ts';
 import { CommandNotStarted } from '../terminal/start-command.ts';
+import { holdBackWarnings } from '../usage/warning.ts';
 import { describeHolder, escapeControlCharacters } from './format.ts';
 import { JobStopped, supervise } from './job/supervise.ts';
 import { Watchdog } from './job/watchdog.ts';
@@ -47,15 +48,15 @@ export async function runLocked(
 ): Promise<void> {
   const { maxHold, quiet, wait } = options;
   if (maxHold !== undefined) checkInteger('maxHoldMs', maxHold, MIN_TTL_MS, MAX_DURATION_MS);
+  // cron mails any output, so a run that is skipped must not even print a warning.
+  const skipsSilently = quiet === true && (wait === false || wait === 0);
+  const printWarnings = skipsSilently ? holdBackWarnings() : undefined;
   const servers = createLockServers(options);
   const locks = new QuorumLocks(
     servers.map(({ instance }) => instance),
     toRedlockOptions(options),
     { api: 'command' },
   );
-  // cron mails any output, so a run that is skipped must not even print a warning.
-  const skipsSilently = quiet === true && (wait === false || wait === 0);
-  const printWarnings = skipsSilently ? holdBackWarnings() : undefined;
   // Handle the signals from the start, because the kernel doesn't deliver unhandled ones to process 1.
   const interruption = new AbortController();
   const { signal } = interruption;
@@ -140,18 +141,6 @@ async function acquire(
 
 function isContention(error: unknown): error is LockUnavailable & { readonly isContention: true } {
   return error instanceof LockUnavailable && error.isContention;
-}
-
-/** Keeps Node from printing process warnings until the returned function is called. */
-function holdBackWarnings(): () => void {
-  const printers = process.listeners('warning');
-  const warnings: Error[] = [];
-  process.removeAllListeners('warning').on('warning', (warning) => warnings.push(warning));
-  return () => {
-    process.removeAllListeners('warning');
-    for (const printer of printers) process.on('warning', printer);
-    for (const warning of warnings.splice(0)) process.emit('warning', warning);
-  };
 }
 
 /** Returns the end of a sentence about a lock that can't be acquired. */

@@ -10,7 +10,7 @@ import { tryDecodeUri } from '../terminal/redaction.ts';
 export interface SentinelGroup {
   readonly name: string;
   readonly sentinels: readonly ServerUrl[];
-  /** A URL with the scheme, credentials and database of the master, but without a host. */
+  /** A URL with the scheme, credentials and database of the master. Its host is a placeholder. */
   readonly masterUrl: string;
 }
 
@@ -31,7 +31,7 @@ export function parseSentinelUrl(text: string): SentinelGroup | undefined {
   const sentinels = hosts
     .split(',')
     .map((host) => parseServerUrl(`${scheme}://${host}${/:\d+$/.test(host) ? '' : `:${DEFAULT_PORT}`}`));
-  return { name: tryDecodeUri(name), sentinels, masterUrl: `${scheme}://${credentials}${db}` };
+  return { name: tryDecodeUri(name), sentinels, masterUrl: `${scheme}://${credentials}master${db}` };
 }
 
 export class Sentinels {

@@ -3,7 +3,6 @@
  * necessary, and follows cluster redirections and Sentinel failovers.
  */
 import { fromText, toText } from '../../base/bytes.ts';
-import { warnOfIgnoredInput } from '../../base/input/warning.ts';
 import { ErrorReply, type Reply, Verbatim } from '../../base/reply.ts';
 import { createServerQueries } from '../../client/appendfsync.ts';
 import { createEvaluateOnFormerMaster } from '../../client/former-master.ts';
@@ -12,7 +11,8 @@ import { rawTransport } from '../../client/transport/raw.ts';
 import { createEvaluate } from '../../client/transport/sender.ts';
 import { createEvaluateOnDisk, withSingleConnection } from '../../client/wait-aof.ts';
 import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
-import { hostOf, parseServerOption, type ServerUrl } from '../data/server-url.ts';
+import { parseServerOption } from '../data/server-option.ts';
+import { hostOf, type ServerUrl } from '../data/server-url.ts';
 import { parseSentinelUrl, Sentinels } from './sentinel.ts';
 
 export interface ServerOptions extends TlsOptions {
@@ -211,27 +211,19 @@ export class LockServer {
   }
 }
 
+export function listServerUrls({ url }: Pick<ServerOptions, 'url'>): readonly string[] {
+  return url ?? [process.env.REDIS_URL || 'redis://127.0.0.1:6379'];
+}
+
 /** @throws Error for an invalid URL */
 export function createLockServers(options: ServerOptions): readonly LockServer[] {
-  const urls = options.url ?? [process.env.REDIS_URL || 'redis://127.0.0.1:6379'];
-  const use = { option: '--url', authWarning: options.authWarning && options.url !== undefined };
-  return urls.map((url) => {
-    warnOfDatabaseInQuery(url);
+  const use = { source: options.url ? '--url' : 'REDIS_URL', authWarning: options.authWarning } as const;
+  return listServerUrls(options).map((url) => {
     const group = parseSentinelUrl(url);
     if (group === undefined) return new LockServer(parseServerOption(url, use), options);
     const master = { ...parseServerOption(group.masterUrl, use), displayAddress: group.name };
     return new LockServer(master, options, new Sentinels(group, master, options));
   });
-}
-
-/** Redis clients read `?db=`. Reading it here too would move the lock away from where earlier versions take it. */
-function warnOfDatabaseInQuery(url: string): void {
-  const db = /[?&]db=(\d+)[^@]*$/.exec(url)?.[1];
-  if (Number(db) > 0)
-    warnOfIgnoredInput(
-      `?db=${db} in the URL is ignored, so tidelock doesn't see the locks of an application that uses that database. ` +
-        `Write it as redis://host:port/${db}.`,
-    );
 }
 
 function toPlainValue(reply: Reply): unknown {

@@ -1,12 +1,16 @@
 /** The `play` subcommand and its options. */
+
 import type { Command } from 'commander';
+import { isScript } from '../debug/target/script-argument.ts';
 import { REDIRECT_DESCRIPTION } from '../exec/test-run.ts';
 import { createBeforeOption, createDataOption } from '../terminal/data-option.ts';
 import { parsePort } from '../terminal/port.ts';
-import { isDirectory, type PlayOptions, play } from './play.ts';
+import { declareUsage } from '../usage/declaration.ts';
+import { parseOptionsAfterFirstOperand } from '../usage/trailing-options.ts';
+import { findLink, isDirectory, type PlayOptions, play } from './play.ts';
 
 export function addPlayCommand(program: Command): void {
-  program
+  const command = program
     .command('play')
     .summary('Edit, run and debug scripts in your browser')
     .description(
@@ -41,20 +45,21 @@ Examples:
   # Open the last script call that failed in your tests, with its data
   npx tidelock play npm test`,
     )
-    .action((args: readonly string[], _options, command: Command) =>
-      play(consumeTrailingOptions(args, command), command.opts<PlayOptions>()),
-    );
-}
-
-/**
- * If the first argument is a directory, parses the options after it and returns the remaining arguments. Options after
- * a script or a command aren't parsed, because they belong to that script or command.
- */
-function consumeTrailingOptions(args: readonly string[], command: Command): readonly string[] {
-  const [first, ...rest] = args;
-  if (first === undefined || rest.length === 0 || !isDirectory(first)) return args;
-  const { operands, unknown } = command.parseOptions(rest);
-  if (unknown.includes('--help') || unknown.includes('-h')) command.help();
-  if (unknown.length > 0) command.error(`error: unknown option '${unknown[0]}'`);
-  return [first, ...operands];
+    .action((args: readonly string[], options: PlayOptions) => play(args, options));
+  parseOptionsAfterFirstOperand(command, isDirectory);
+  declareUsage(command, {
+    isScript: (operand) => findLink(operand) === undefined && isScript(operand),
+    modes: [
+      {
+        when: ({ operands: [first = ''] }) => findLink(first) !== undefined,
+        ignores: ['--data', '--before', '--script', '--redirect', '--last'],
+        because: 'a link contains its own script and data. Use one or the other',
+      },
+      {
+        when: ({ options, operands: [first = ''] }) => options.last === true && findLink(first) === undefined,
+        usesOnly: ['--last', '--port'],
+        because: '--last reopens a saved call. Use one or the other',
+      },
+    ],
+  });
 }

@@ -28,9 +28,9 @@ export interface PlayOptions extends DataOptions, CaptureOptions {
 
 export async function play(operands: readonly string[], options: PlayOptions): Promise<void> {
   const [argument = ''] = operands;
-  const link = argument.slice(argument.indexOf('#'));
+  const link = findLink(argument);
   const { port } = options;
-  const handleRequest = isLink(link) ? undefined : await createRequestHandler(operands, options);
+  const handleRequest = link === undefined ? await createRequestHandler(operands, options) : undefined;
   const server = await servePage(playgroundDirectory(), {
     port,
     ...(handleRequest !== undefined && { handleRequest }),
@@ -38,7 +38,7 @@ export async function play(operands: readonly string[], options: PlayOptions): P
     throw new Error(`cannot use port ${port}: ${describeSystemError(error)}`);
   });
   console.log(
-    `Open ${server.url}${handleRequest === undefined ? '' : '?project'}${isLink(link) ? link : ''}\nPress Ctrl-C to stop.`,
+    `Open ${server.url}${handleRequest === undefined ? '' : '?project'}${link ?? ''}\nPress Ctrl-C to stop.`,
   );
 }
 
@@ -128,6 +128,12 @@ async function readData(options: DataOptions): Promise<NonNullable<Project['data
   } finally {
     await engine.close();
   }
+}
+
+/** Returns the fragment of a playground link, or undefined for any other argument. */
+export function findLink(argument: string): string | undefined {
+  const fragment = argument.slice(argument.indexOf('#'));
+  return isLink(fragment) ? fragment : undefined;
 }
 
 export function isDirectory(argument: string): boolean {

@@ -1,9 +1,11 @@
 /** The `portable` subcommand and its options. */
+
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { findTarget, TARGET_NAMES } from '../../embedded/portable/target/target.ts';
 import type { Target } from '../../embedded/portable/target/target-types.ts';
 import { addTestServerOptions } from '../exec/test-run.ts';
 import { addTlsOptions } from '../terminal/tls-option.ts';
+import { declareUsage } from '../usage/declaration.ts';
 import { checkPortability } from './portable.ts';
 import { FORMATS } from './report.ts';
 import { parseVersionTarget } from './version-target.ts';
@@ -42,6 +44,15 @@ export function addPortableCommand(program: Command): void {
       '-u, --url <url>',
       'also record scripts on this server, using MONITOR: redis://[[user:]password@]host[:port], rediss://… for TLS, or unix:///path',
     );
+  declareUsage(command, {
+    modes: [
+      {
+        when: ({ options }) => options.url !== undefined,
+        ignores: ['--port', '--redirect'],
+        because: 'tidelock starts no server if you pass --url. Use one or the other',
+      },
+    ],
+  });
   addTlsOptions(addTestServerOptions(command))
     .passThroughOptions()
     .addHelpText(

@@ -26,7 +26,7 @@ import {
 } from '../../script-tools/project/origin/installed-package.ts';
 import { createProjectReader, type Project } from '../../script-tools/project/project.ts';
 import type { TlsOptions } from '../data/connection.ts';
-import { parseServerOption } from '../data/server-url.ts';
+import { parseServerOption } from '../data/server-option.ts';
 import { explainNothingRan, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
 import { writeOutputFile } from '../terminal/output-file.ts';
 import { checkScripts, findingsOf, resultsOf, type ScriptLocation, type ScriptLocator } from './finding.ts';
@@ -67,8 +67,9 @@ export async function checkPortability(command: readonly string[], options: Port
     include: ['**/*.lua', JAVASCRIPT_FILES],
     exclude: DEFAULT_EXCLUDED_GLOBS,
   });
-  const url =
-    options.url === undefined ? undefined : parseServerOption(options.url, { ...options, option: '--url' });
+  const ignoresDatabaseBecause = 'MONITOR records the scripts of all databases. Remove it';
+  const context = { ...options, source: '--url', ignoresDatabaseBecause } as const;
+  const url = options.url === undefined ? undefined : parseServerOption(options.url, context);
   const endWatching = url && (await watchServer(url, options, () => scriptSourcesOf(project())));
   // Reading a large project takes seconds, so do it while the command runs.
   const run = { servers: options, usesRealServer: url !== undefined, onStart: project };

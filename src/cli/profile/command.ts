@@ -1,8 +1,11 @@
 /** The `profile` subcommand and its options. */
+
 import { type Command, InvalidArgumentError } from 'commander';
+import { SCRIPT_OR_COMMAND_USAGE } from '../debug/target/script-modes.ts';
 import { addTestServerOptions } from '../exec/test-run.ts';
 import { createCompatOption } from '../terminal/compat-option.ts';
 import { createBeforeOption, createDataOption } from '../terminal/data-option.ts';
+import { declareUsage } from '../usage/declaration.ts';
 import { profile } from './profile.ts';
 
 function parsePositive(text: string): number {
@@ -29,7 +32,7 @@ export function addProfileCommand(program: Command): void {
     .addOption(createCompatOption())
     .option('-t, --top <n>', 'number of lines to show', parsePositive, 20)
     .option('-o, --output <file>', 'also write a .cpuprofile file for VS Code or Chrome DevTools');
-  addTestServerOptions(command)
+  addTestServerOptions(declareUsage(command, SCRIPT_OR_COMMAND_USAGE))
     .passThroughOptions()
     .addHelpText(
       'after',

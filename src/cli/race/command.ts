@@ -1,6 +1,8 @@
 /** The `race` subcommand and its options. It exits with 1 for a race, and with 2 if nothing could be checked. */
+
 import { type Command, InvalidArgumentError } from 'commander';
 import { FAULT_KINDS, type Fault } from '../../test-tools/race/schedule/move.ts';
+import { declareUsage } from '../usage/declaration.ts';
 import { race } from './race.ts';
 
 /** The fault names with spaces replaced by hyphens, so that they need no quotes in a shell. */
@@ -20,8 +22,7 @@ function parsePositive(arg: string): number {
 }
 
 export function addRaceCommand(program: Command): void {
-  program
-    .command('race')
+  declareUsage(program.command('race'), { mayBeEmpty: ['--order'] })
     .summary('Find race conditions in code that uses Redis')
     .description(
       "Find race conditions by running concurrent callers in every interleaving of their Redis commands, or as many as the budget allows. You don't need a Redis server or assertions. Exits with code 1 if it finds a race, or 2 if it can't run the check.\n\nThe file can also export these options of explore(): setup, finally, always, refused, cacheKeys, ignore, steps, background, client, sharesClient and faults.",

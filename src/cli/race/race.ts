@@ -12,27 +12,12 @@ import type { ExploreOptions } from '../../test-tools/race/option.ts';
 import { RaceFound } from '../../test-tools/race/report/race-found.ts';
 import { reportFatalError } from '../terminal/output.ts';
 import { assertReplaceable, writeOutputFile } from '../terminal/output-file.ts';
+import { printWarning } from '../usage/warning.ts';
+import { checkExports, EXPORTED_OPTION_NAMES, type RaceFileExports, unwrapDefault } from './file-exports.ts';
 
 type RaceCliOptions = Pick<ExploreOptions, 'seconds' | 'schedules' | 'faults' | 'order'> & {
   readonly svg?: string;
 };
-/** The options of `explore` that a file may export, by name or in its default export. */
-type RaceFileExports = Partial<ExploreOptions> & { readonly default?: Partial<ExploreOptions> };
-
-const EXPORTED_OPTION_NAMES = [
-  'setup',
-  'finally',
-  'always',
-  'refused',
-  'cacheKeys',
-  'ignore',
-  'steps',
-  'client',
-  'sharesClient',
-  'sharesMemory',
-  'restoreDatabase',
-  'faults',
-] as const;
 
 export async function race(file: string, { svg, ...flags }: RaceCliOptions): Promise<void> {
   try {
@@ -61,19 +46,17 @@ export async function race(file: string, { svg, ...flags }: RaceCliOptions): Pro
   }
 }
 
-function unwrapDefault(exports: RaceFileExports): Partial<ExploreOptions> {
-  return exports.clients === undefined ? (exports.default ?? exports) : exports;
-}
-
 /** @throws Error for a file without callers */
 async function readOptions(path: string): Promise<ExploreOptions> {
   const loader = new ModuleLoader(path, process.env);
   await loader.prepare();
-  const own = unwrapDefault((await loader.load(new RealWorld())).exports as RaceFileExports);
+  const exports = (await loader.load(new RealWorld())).exports as RaceFileExports;
+  const own = unwrapDefault(exports);
   if (!Array.isArray(own.clients))
     throw new Error(
       `${path} must export an array called \`clients\`, as in: export const clients = [(redis) => …, (redis) => …]`,
     );
+  for (const warning of checkExports(exports)) printWarning(warning);
   const options = Object.fromEntries(
     EXPORTED_OPTION_NAMES.flatMap((name) => (own[name] === undefined ? [] : [[name, own[name]]])),
   );

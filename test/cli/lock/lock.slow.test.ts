@@ -153,10 +153,24 @@ it('prints a clear error for invalid input or an outage, and leaves no lock', as
 it.each([
   ['lock job -n -- echo -e -n --url --', '--url --'],
   ['lock -n -- job echo -n --url', '--url'],
-  ['lock job -n echo a --max-ttl 5', 'a --max-ttl 5\n'],
   ['lock job -n echo a --help -x', 'a --help -x\n'],
 ])("leaves the options after the command's name to that command: %s", async (line, stdout) => {
   expect(await cli.run(line.split(' '), '', { REDIS_URL: url })).toEqual({ code: 0, stdout, stderr: '' });
+});
+
+it('passes a newer option on to the command, as the releases before it did, and warns', async () => {
+  expect(await cli.run('lock job -n echo a --max-ttl 5'.split(' '), '', { REDIS_URL: url })).toEqual({
+    code: 0,
+    stdout: 'a --max-ttl 5\n',
+    stderr: expect.stringMatching(/^Warning: --max-ttl is passed to the command.*\n$/),
+  });
+});
+
+it('prints no warning about the URL if --no-wait --quiet skips the run', async () => {
+  const args = ['lock', 'job', '--url', `${url}?db=2`, '-n', '-q', ...node('')];
+  expect((await cli.run(args)).stderr).toMatch(/^Warning: \?db=2.*\n$/);
+  await locks.acquire('job', { ttlMs: 600_000 });
+  expect(await cli.run(args)).toEqual({ code: 75, stdout: '', stderr: '' });
 });
 
 it('lists every kind of lock, escapes control characters in labels, and writes nothing to Redis', async () => {

@@ -1,0 +1,92 @@
+/** The built command says when it doesn't do what was asked: for a server's address, and after Ctrl-C. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Engine } from '../../../src/index.ts';
+import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
+import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
+
+const directory = createTemporaryDirectory();
+const engine = new Engine({ config: { 'repl-diskless-sync-delay': 0 } });
+let cli: CommandLine;
+let address: string;
+
+beforeAll(async () => {
+  cli = await buildCommandLine();
+  address = `127.0.0.1:${(await engine.listen()).port}`;
+  engine.call('ACL', 'SETUSER', 'app', 'on', '>secret', '~*', '&*', '+@all');
+  writeFileSync(join(directory, 'set.lua'), "return redis.call('SET', 'written', 1)");
+});
+afterAll(() => engine.close());
+
+const run = (line: string, env = {}) => cli.run(line.split(' '), '', { REDIS_URL: '', ...env }, directory);
+
+describe.each([
+  'eval --url URL set.lua',
+  'eval --data URL set.lua',
+  'debug --data URL set.lua',
+  'profile --data URL set.lua',
+  'portable --url URL node --version',
+  'lock job --url URL -- node --version',
+  'locks --url URL',
+  'pause-locks 1ms --url URL',
+  'resume-locks --url URL',
+])('%s', (line) => {
+  const warningsFor = async (url: string, env = {}) => {
+    const { code, stderr } = await run(line.replace('URL', url), env);
+    return { code, warnings: stderr.match(/^Warning: .*/gm) ?? [] };
+  };
+
+  it('warns about each part of the URL that it ignores', async () => {
+    expect(await warningsFor(`redis://${address}?db=2&tls=true`)).toEqual({
+      code: 0,
+      warnings: [
+        expect.stringMatching(/ignored.* database/),
+        expect.stringContaining('the parameters after ?'),
+      ],
+    });
+  });
+
+  it('logs in as the user in the URL, with the password in REDISCLI_AUTH', async () => {
+    const url = `redis://app:@${address}`;
+    expect(await warningsFor(url, { REDISCLI_AUTH: 'secret' })).toEqual({ code: 0, warnings: [] });
+  });
+});
+
+it('eval writes to no server that comes after the script or from REDIS_URL, and says so', async () => {
+  engine.call('DEL', 'written');
+  const REDIS_URL = `redis://${address}`;
+  expect(await run(`eval set.lua --url ${REDIS_URL}`)).toMatchObject({ code: 1, stdout: '' });
+  expect(await run('eval set.lua', { REDIS_URL })).toEqual({
+    code: 0,
+    stdout: 'OK\n',
+    stderr: expect.stringMatching(/^Warning: eval ignores REDIS_URL.*\n$/),
+  });
+  expect(await run('eval --before PING set.lua', { REDIS_URL })).toMatchObject({ code: 0, stderr: '' });
+  expect(engine.call('EXISTS', 'written')).toBe(0);
+});
+
+it('applies --no-auth-warning to --data', async () => {
+  const line = `eval --no-auth-warning --data redis://app:secret@${address} set.lua`;
+  expect(await run(line)).toMatchObject({ code: 0, stderr: '' });
+});
+
+it.each([
+  'lab run --library tidelock --seconds 3600',
+  'lab explore --library tidelock --late 10',
+  'lab compare --libraries tidelock,tidelock --seconds 3600',
+])('%s shows its results after Ctrl-C, and exits with 130', async (line) => {
+  // Emit the signal in the process as soon as it listens, which needs no waiting and also works on Windows.
+  const preload = join(directory, 'interrupt.cjs');
+  writeFileSync(
+    preload,
+    "process.on('newListener', (name) => name === 'SIGINT' && setImmediate(() => process.emit(name)));",
+  );
+  expect(
+    await cli.run(line.split(' '), '', { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` }),
+  ).toEqual({
+    code: 130,
+    stdout: expect.stringContaining('tidelock'),
+    stderr: expect.stringContaining('Interrupted: the results only cover'),
+  });
+});
