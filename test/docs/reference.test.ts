@@ -24,6 +24,11 @@ it.each(API_PAGES.filter(({ minorTypes }) => minorTypes))(
   },
 );
 
+it.each(API_PAGES)('$file has no heading twice', ({ file }) => {
+  const headings = readProjectFile(`docs/reference/${file}`).match(/(?<=^#+ ).+/gm) ?? [];
+  expect(headings).toEqual([...new Set(headings)]);
+});
+
 /** The ways in which the source code names a variable. */
 const USES = [
   /\b(?:env|environment)(?:\(\))?\.([A-Z][A-Z\d_]+)\b/g,

@@ -83,13 +83,16 @@ export function describeBriefly({ comment }: DeclarationReflection): readonly st
 
 export function describeFunction(declaration: DeclarationReflection, findLink: FindLink): readonly string[] {
   const name = nameOfCall(declaration);
+  const forms = groupOverloads(declaration.signatures ?? []).map((group) => describeOverloads(name, group));
+  // The usual form comes first. It is the one that is documented at the greatest length.
+  const proseLength = ([, ...prose]: readonly string[]): number => prose.join('').length;
   return [
-    ...groupOverloads(declaration.signatures ?? []).flatMap((group) => describeOverloads(name, group)),
+    ...forms.toSorted((a, b) => proseLength(b) - proseLength(a)).flat(),
     seeAlso(declaration, findLink),
   ];
 }
 
-/** Groups the overloads that share a description. The group with the longest one is the usual form, and comes first. */
+/** Groups the overloads that share a description. One without a comment shares that of its neighbour. */
 function groupOverloads(
   signatures: readonly SignatureReflection[],
 ): readonly (readonly SignatureReflection[])[] {
@@ -99,7 +102,7 @@ function groupOverloads(
     summary = summaryOf(signature.comment) || summary;
     groups.set(summary, [...(groups.get(summary) ?? []), signature]);
   }
-  return [...groups].toSorted(([a], [b]) => b.length - a.length).map(([, group]) => group);
+  return [...groups.values()];
 }
 
 function describeOverloads(name: string, signatures: readonly SignatureReflection[]): readonly string[] {

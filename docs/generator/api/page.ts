@@ -95,6 +95,9 @@ export const API_PAGES: readonly ApiPage[] = [
       'The `tidelock/race` entry point exports `explore`, which finds race conditions. For an introduction, read the\n' +
       '[guide to race conditions](../test-tools/races.md).',
     modules: ['race'],
+    minorTypes: `
+      CustomCommands ForbidKeys
+    `,
     main: ['explore', 'ExploreOptions', 'Exploration', 'RaceFound'],
   },
   {

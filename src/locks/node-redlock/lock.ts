@@ -117,7 +117,12 @@ export class Lock {
     return this.redlock.release(this);
   }
 
-  /** Extends the lock, and returns its replacement. @throws {@link ExecutionError} if you no longer hold it. */
+  /**
+   * Extends the lock, and returns its replacement.
+   *
+   * @throws {@link ExecutionError} if you no longer hold it.
+   * @throws RangeError if `duration` is above `maxTtlMs`.
+   */
   extend(duration: number): Promise<Lock> {
     return this.redlock.extend(this, duration);
   }
@@ -217,7 +222,12 @@ export class Lock4 {
     return this.redlock.unlock(this, callback);
   }
 
-  /** Extends the lock. @throws {@link LockError} if you no longer hold it. */
+  /**
+   * Extends the lock.
+   *
+   * @throws {@link LockError} if you no longer hold it.
+   * @throws RangeError if `ttl` is above `maxTtlMs`.
+   */
   extend(ttl: number, callback?: Callback<Lock4>): Promise<Lock4> {
     return extendLock4(this.redlock, this, ttl, callback);
   }

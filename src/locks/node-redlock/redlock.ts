@@ -86,7 +86,7 @@ export class Redlock extends EventEmitter {
   }
 
   // The overloads for redlock 4 are generic, so that a subclass can override just the signature of redlock 5.
-  /** With a string, this is {@link Redlock.lock}. */
+  /** With a string, this works like {@link Redlock.lock}. */
   acquire<Name extends string, Old extends locks.Lock4 = locks.Lock4>(
     resource: Name,
     ttl: number,
@@ -96,6 +96,7 @@ export class Redlock extends EventEmitter {
    *
    * @param duration How long the lock lasts, in milliseconds.
    * @throws {@link ExecutionError} if the retries are used up.
+   * @throws RangeError if `duration` is above `maxTtlMs`.
    */
   acquire(resources: readonly string[], duration: number, settings?: Settings): Promise<locks.Lock>;
   acquire(resources: string | readonly string[], duration: number, settings?: Settings): Promise<locks.Lock> {
@@ -115,6 +116,7 @@ export class Redlock extends EventEmitter {
    * Extends a lock to `duration` from now, and returns its replacement. A lock is never shortened.
    *
    * @throws {@link ExecutionError} if you no longer hold the lock, or the retries are used up.
+   * @throws RangeError if `duration` is above `maxTtlMs`.
    */
   extend(existing: locks.Lock, duration: number, settings?: Settings): Promise<locks.Lock>;
   extend(existing: locks.Lock | locks.Lock4, duration: number, settings?: Settings): Promise<unknown> {
@@ -141,6 +143,7 @@ export class Redlock extends EventEmitter {
    *
    * @throws {@link ExecutionError} if the lock can't be acquired, or was lost before `callback` returned. A release that
    * Redis doesn't confirm isn't an error.
+   * @throws RangeError if `duration` is above `maxTtlMs`.
    * @throws The error that `callback` throws.
    */
   using<T>(
@@ -204,7 +207,12 @@ export class Redlock extends EventEmitter {
     return locks.withCallback(quitAll() as Promise<void>, callback);
   }
 
-  /** Acquires a lock as redlock 4 does. @throws {@link LockError} if the retries are used up. */
+  /**
+   * Acquires a lock as redlock 4 does.
+   *
+   * @throws {@link LockError} if the retries are used up.
+   * @throws RangeError if `ttl` is above `maxTtlMs`.
+   */
   lock(
     resource: string | readonly string[],
     ttl: number,

@@ -70,8 +70,8 @@ export interface LockOptions {
    * How long to wait for the lock before rejecting with `LockUnavailable`, in milliseconds. Pass `Infinity` to wait
    * without a limit.
    *
-   * By default, a grace period that ends within 30 seconds extends the wait. If you set this option, it doesn't. A call
-   * still waits a second for a reply that it needs, or up to ten seconds if you pass 0.
+   * Unless you set this option, a call also waits out a grace period of up to 38 seconds. However short the wait, a
+   * call allows a second for a reply that it needs, or up to ten seconds if you pass 0.
    * @defaultValue `10_000`
    */
   readonly waitMs?: number;
@@ -93,8 +93,9 @@ export interface LockOptions {
    */
   readonly shared?: boolean;
   /**
-   * Makes the resource a semaphore with this many permits, from 1 to 1,000, and acquires one of them. All callers must
-   * pass the same number. Permits and ordinary locks on the same name don't exclude each other. Without this option,
+   * Makes the resource a semaphore with this many permits, from 1 to 1,000, and acquires one of them. Give all callers
+   * the same number: each competes for as many permits as it passes, so a larger number raises the total.
+   * Permits and ordinary locks on the same name don't exclude each other. Without this option,
    * the lock is a mutex.
    */
   readonly permits?: number;

@@ -78,6 +78,7 @@ export interface Exploration {
 // biome-ignore lint/suspicious/noExplicitAny: only the user knows their types.
 type CustomCommands = Record<string, any>;
 
+/** Rules out an option in one overload of `explore`. */
 type ForbidKeys<Name extends string> = { readonly [Key in Name]?: undefined };
 
 /**

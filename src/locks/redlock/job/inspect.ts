@@ -13,7 +13,10 @@ import type { QuorumContext } from '../voting/quorum-context.ts';
 
 /** Options for {@link Redlock.inspect}. */
 export interface InspectOptions {
-  /** Selects one permit of a semaphore, numbered from 0. Without it, `forceRelease` applies to the mutex with that name. */
+  /**
+   * Selects one permit of a semaphore, numbered from 0. Without it, `inspect` reports the holders of all permits, and
+   * `forceRelease` applies to the mutex with that name.
+   */
   readonly slot?: number;
 }
 

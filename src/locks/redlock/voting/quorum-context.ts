@@ -24,7 +24,7 @@ import { EventReporter } from '../telemetry/event-reporter.ts';
 import { InstanceSelector } from './instance-selector.ts';
 import { OverlapCheck } from './overlap-check.ts';
 
-/** Internal settings. Tests turn the safety measures off, or scale them to short TTLs. */
+/** The safety measures of the locks, which tests turn off or scale to short TTLs. */
 export interface Safeguards extends RoundSafeguards {
   /** How long a replaced master may keep accepting writes. */
   readonly overlapMs: number;
