@@ -17,13 +17,16 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [tests, fuzzers, locks, storage, races, node, windows, clients, hosts]
+        group: [tests, fuzzers, locks, storage, replication, races, node, windows, clients, hosts]
     container:
       image: node:24-bookworm
       # ci.yml explains these.
       options: --init --cap-add=SYS_ADMIN --cap-add=NET_ADMIN
     steps:
       - uses: actions/checkout@v6
+        with:
+          # The replication group builds the last release from the history.
+          fetch-depth: 0
       # .ci/windows fetches from the checkout.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: mamba-org/setup-micromamba@v2

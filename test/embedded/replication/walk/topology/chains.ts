@@ -216,6 +216,8 @@ export class Chains implements Topology {
     for (const replica of this.#replicasOf(member)) replica.setLinked?.(false);
     member.proxy.blockTraffic();
     await walk.writeTransaction('RENAME renamed flushed', 'FLUSHALL');
+    // A replica in this process applies its master's writes when it gets a request.
+    await call(member, 'PING');
     await this.#restart(walk, member, 'crash');
   }
 
