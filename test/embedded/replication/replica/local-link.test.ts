@@ -52,6 +52,19 @@ describe('an in-process replica', () => {
     expect(master.call('LLEN', 'k')).toBe(2);
   });
 
+  it('stays down if a queued write fails while it reconnects', () => {
+    const { master, replica, link } = startPair();
+    replica.call('CONFIG', 'SET', 'replica-read-only', 'no');
+    replica.call('SET', 'k', 'text');
+    master.call('LPUSH', 'k', 'element');
+    link.cut();
+    link.heal();
+    expect(infoOf(replica)).toMatchObject({
+      master_link_status: 'down',
+      replica_error: expect.stringContaining('WRONGTYPE'),
+    });
+  });
+
   it('evicts keys only with replica-ignore-maxmemory no', () => {
     const { master, replica } = startPair();
     master.call('SET', 'k', 'x'.repeat(1000));
