@@ -87,15 +87,15 @@ function withProcesses({ programs, without = [], ...setup }: Lineup): Setup {
   };
 }
 
-/** The installed servers have no modules. */
+/** JSON and vector sets are modules, which the installed servers may lack. */
 const MODULE_COMMANDS = /^(JSON\.|V)/;
 /** The last digit of a stored distance can differ (see docs/embedded/differences.md). */
 const STORED_DISTANCES = / STOREDIST/;
-/** After a crash, a master resumes from the snapshot that FLUSHALL saved, with an offset from before the command. */
+/** After a crash, a Redis master resumes from the snapshot that FLUSHALL saved, with an offset from before the command. */
 const FLUSHALL = /^FLUSHALL/;
 /** A lagging Redis 8.8 replica deletes a field that has expired by its own clock, even if its master has saved it in time. */
 const SHORT_FIELD_TTLS = new RegExp(`^(H(P?EXPIRE|[GS]ETEX) (?!.* ${LONG_TTL_SECONDS} )|RESTORE )`);
-/** DEBUG RELOAD drops expired keys without telling the replicas. */
+/** In Redis, DEBUG RELOAD drops expired keys without telling the replicas. */
 const UNSAFE_STEPS = ['reload', 'crash after FLUSHALL'];
 
 function withRealServer(compat: CompatServer, server: ServerName, ...avoided: RegExp[]): Setups {

@@ -213,22 +213,14 @@ export class Walk {
     const infos = new Map<WalkNode, Info>();
     for (const node of nodes) infos.set(node, await readInfo(node));
     this.#lastInfos = infos;
+    for (const [{ name }, { replica_error }] of infos)
+      if (replica_error !== undefined) throw new Error(`${name} has stopped replicating: ${replica_error}`);
     const chains = [...infos]
       .filter(([, { role }]) => role === 'master')
       .map(([master, info]) => ({ master, info, replicas: [] as WalkNode[] }));
     for (const [node, info] of infos) {
-      if (info.replica_error !== undefined)
-        throw new Error(`${node.name} has stopped replicating: ${info.replica_error}`);
       if (info.role === 'master') continue;
-      let top: WalkNode | undefined = node;
-      for (
-        let hops = 0;
-        hops < nodes.length && top !== undefined && infos.get(top)?.role !== 'master';
-        hops++
-      ) {
-        const port: number = Number(infos.get(top)?.master_port);
-        top = nodes.find(({ ports }) => ports.includes(port));
-      }
+      const top = findTopMaster(node, infos);
       const chain = chains.find(({ master }) => master === top);
       if (chain === undefined || info.master_link_status !== 'up' || !isSamePosition(info, chain.info))
         return undefined;
@@ -237,11 +229,14 @@ export class Walk {
     return chains;
   }
 
-  /** Returns false if something has expired meanwhile, so that the comparison must be repeated. */
+  /**
+   * Returns false if something has expired meanwhile, so that the comparison must be repeated. A replica hides an expired
+   * key before its master deletes it, so the master is read again if any time has passed.
+   */
   async #compareIfUnchanged(chains: readonly Chain[]): Promise<boolean> {
     for (const { master, info, replicas } of chains.filter((chain) => chain.replicas.length > 0)) {
-      const expected = await readDataset(master);
       const readAtMs = this.clock.nowMs();
+      const expected = await readDataset(master);
       const copies = await Promise.all(replicas.map(readDataset));
       const latest = this.clock.nowMs() === readAtMs ? expected : await readDataset(master);
       if (findDifference(expected, latest) !== undefined || !isSamePosition(info, await readInfo(master)))
@@ -264,10 +259,7 @@ export class Walk {
     const lines = this.#requests
       .filter(({ request }) => request.includes(key))
       .slice(-SHOWN_REQUESTS)
-      .map(
-        ({ step, db, request }) =>
-          `\n  step ${step}, database ${db}: ${JSON.stringify(request.join(' ').replace(RELAY, '…')).slice(0, MAX_SHOWN_REQUEST_LENGTH)}`,
-      );
+      .map(({ step, db, request }) => `\n  step ${step}, database ${db}: ${formatRequest(request)}`);
     throw new Error(
       `${problem}. ${difference.description}\nThe last requests for that key:${lines.join('')}`,
     );
@@ -280,6 +272,21 @@ interface Chain {
   readonly replicas: readonly WalkNode[];
 }
 
+/** Returns undefined if the chain ends at an unknown server, or forms a cycle. */
+function findTopMaster(replica: WalkNode, infos: ReadonlyMap<WalkNode, Info>): WalkNode | undefined {
+  let node: WalkNode | undefined = replica;
+  for (let hops = 0; node !== undefined && hops < infos.size; hops++) {
+    const info: Info | undefined = infos.get(node);
+    if (info?.role === 'master') return node;
+    node = [...infos.keys()].find(({ ports }) => ports.includes(Number(info?.master_port)));
+  }
+  return undefined;
+}
+
 function isSamePosition(one: Info, other: Info): boolean {
   return one.master_replid === other.master_replid && one.master_repl_offset === other.master_repl_offset;
+}
+
+function formatRequest(request: Request): string {
+  return JSON.stringify(request.join(' ').replace(RELAY, '…')).slice(0, MAX_SHOWN_REQUEST_LENGTH);
 }

@@ -126,16 +126,12 @@ export class Workload {
     return { request: this.#addTag(request.split(' '), tag), wakeUp: this.#addTag(wakeUp.split(' '), tag) };
   }
 
-  /** Returns writes of keys and fields that expire soon. */
+  /** Returns writes of keys, fields or both that expire soon. */
   nextExpiring({ tag }: WriteScope): readonly Request[] {
     const ttl = this.#dice.pick(SHORT_TTLS_MS);
-    const lines = [
-      'SET string1 1 PX $',
-      'HSET hash1 a 1',
-      'HPEXPIRE hash1 $ FIELDS 1 a',
-      'HSET hash3 a 1',
-      'HPEXPIRE hash3 $ FIELDS 1 a',
-    ];
+    const keys = ['SET string1 1 PX $'];
+    const fields = ['hash1', 'hash3'].flatMap((key) => [`HSET ${key} a 1`, `HPEXPIRE ${key} $ FIELDS 1 a`]);
+    const lines = this.#dice.pick([keys, fields, [...keys, ...fields]]);
     return this.#prepare(
       lines.map((line) => line.replace('$', String(ttl)).split(' ')),
       tag,

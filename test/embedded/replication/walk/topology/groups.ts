@@ -120,8 +120,14 @@ export async function startReplicaSet(dice: Dice): Promise<Topology> {
   };
   const handOver = async () => {
     await call(walkNodeOf(group.master), 'FAILOVER', 'TIMEOUT', 100);
-    if (dice.chance(0.3)) await ignoreRefusal(async () => group.failover());
     for (const ms of [0, 150]) await clock.pass(ms);
+  };
+  // Without a timeout, the writes stay paused until the sentinels demote the master, or the command is aborted.
+  const overtakeHandOver = async () => {
+    const { master } = group;
+    await call(walkNodeOf(master), 'FAILOVER');
+    await ignoreRefusal(async () => group.failover());
+    if (master.role === 'master') await call(walkNodeOf(master), 'FAILOVER', 'ABORT');
   };
   const planFailover: Step = async (walk) => {
     await clock.pass(ELECTION_MS);
@@ -137,7 +143,8 @@ export async function startReplicaSet(dice: Dice): Promise<Topology> {
       chain: [4, on(chain)],
       failover: [2, () => ignoreRefusal(async () => group.failover({ loseLastMs: dice.pick([0, 50]) }))],
       FAILOVER: [1, handOver],
-      snapshot: [1, on((node) => isWritable(node) && (snapshot = node.engine.snapshot()))],
+      'failover during FAILOVER': [1, overtakeHandOver],
+      snapshot: [1, on((node) => node.isRunning && (snapshot = node.engine.snapshot()))],
       restore: [1, on((node) => isWritable(node) && node.engine.restore(snapshot))],
     },
     losslessSteps: { 'planned failover': [1, planFailover] },
