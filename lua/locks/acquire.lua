@@ -5,12 +5,12 @@
 -- ARGV[6..]   four for each request: number of resources; value, which identifies the holder; TTL, ms; smallest token
 -- Returns     the number of requests if each is granted with its smallest token; otherwise a line for each:
 --   token                    the lock is granted
---   held ttl_ms counter      another client holds a resource, for at most ttl_ms (-1: without a TTL). The word `readers`
---                            follows if it is a shared lock, and then `=` and a holder's value if that has a label
+--   held left_ms= counter=   another client holds a resource, for at most left_ms (-1: without a TTL). `by=readers` follows
+--                            if it is a shared lock, and `holder=` if a holder's value has a label
 --   released                 the value has a tombstone, so the request comes too late
 --   amnesiac                 the server is new or has lost its data, and hasn't joined the quorum yet
---   quarantined left_ms why  the server is in a grace period
---   unrecovered until_ms     that period ended at until_ms, but admit.lua hasn't recovered the counters yet
+--   quarantined left_ms= why=   the server is in a grace period
+--   unrecovered until_ms=    that period ended at until_ms, but admit.lua hasn't recovered the counters yet
 --   broken message           a key contains something that is not a lock
 --- @include "part/record"
 if not is_checked then
@@ -60,9 +60,9 @@ end
 
 local refused, key = refusal(), 3
 for i = 1, requests do
-  local arg = 4 * i + 2
-  local last = key + 3 * ARGV[arg] - 1
-  answers[i] = answers[i] or refused or grant(key, last, ARGV[arg + 1], ARGV[arg + 2], tonumber(ARGV[arg + 3]))
+  local count, value, ttl_ms, least_token = unpack(ARGV, 4 * i + 2, 4 * i + 5)
+  local last = key + 3 * count - 1
+  answers[i] = answers[i] or refused or grant(key, last, value, ttl_ms, tonumber(least_token))
   key = last + 1
 end
 save_high()

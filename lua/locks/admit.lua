@@ -6,16 +6,16 @@
 --                If the server has yet to join, the period first runs for as long as any client has asked (check.lua),
 --                unless an operator has ended it
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
--- ARGV[3..6]  the flags of inspect.lua; the step; the smallest value for `high`; and the marks, length or time
+-- ARGV[3..6]  the flags of inspect.lua; the step; the smallest value for `high`; and the step's marks, length in ms or time
 -- Returns     `admitted`, or `unchanged` if the step wasn't applied
 --- @include "part/head"
 --- @include "part/clock"
 --- @include "part/server-id"
 --- @include "part/token-clock"
 
-local step, reach, given = ARGV[4], tonumber(ARGV[5]), ARGV[6]
-local server = string.find(ARGV[3], 'run-id', 1, true) and info('server') or ''
-local is_quorum = string.find(ARGV[3], 'quorum')
+local flags, step, least_high, given = ARGV[3], ARGV[4], tonumber(ARGV[5]), ARGV[6]
+local server = string.find(flags, 'run-id', 1, true) and info('server') or ''
+local is_quorum = string.find(flags, 'quorum')
 local run_now = info_field(server, 'run_id') or ''
 
 local function write(...)
@@ -29,28 +29,29 @@ local function write(...)
   return 'admitted'
 end
 
-local kept = redis.call('HMGET', KEYS[1], 'high', 'until', 'mark', 'begun', 'since', 'grace', 'ended', 'floor')
-local high, until_ms, mark = tonumber(kept[1]), tonumber(kept[2]), kept[3]
+local stored_high, stored_until, mark, begun, since, grace, ended, floor =
+  unpack(redis.call('HMGET', KEYS[1], 'high', 'until', 'mark', 'begun', 'since', 'grace', 'ended', 'floor'))
+local high, until_ms, since_ms, grace_ms = tonumber(stored_high), tonumber(stored_until), tonumber(since), tonumber(grace) or 0
 local is_marked = mark
   and string.find(' ' .. given .. ' ', ' ' .. mark .. ' ', 1, true)
   and string.sub(mark, 1, #run_now + 1) == run_now .. '|'
-local is_outside = not high or (is_quorum and mark and not kept[4] and not until_ms)
+local is_outside = not high or (is_quorum and mark and not begun and not until_ms)
 if step == 'bootstrap' and is_outside and is_marked then
-  local first = math.max(high or 0, reach > 0 and reach or now_ms())
+  local first = math.max(high or 0, least_high > 0 and least_high or now_ms())
   -- The floor overrides any counter that has survived the previous record. One above `latest` would look like a data
   -- loss (`has_late_loss` in check/older-versions.lua).
-  local latest = token_at((tonumber(kept[5]) or math.huge) + (tonumber(kept[6]) or 0))
-  local floor = string.format('%.0f', math.max(tonumber(kept[8]) or 0, math.min(first, latest)))
-  return tagged(write('high', string.format('%.0f', first), 'floor', floor, 'run', run_now, 'begun', given))
+  local latest = token_at((since_ms or math.huge) + grace_ms)
+  local new_floor = string.format('%.0f', math.max(tonumber(floor) or 0, math.min(first, latest)))
+  return tagged(write('high', string.format('%.0f', first), 'floor', new_floor, 'run', run_now, 'begun', given))
 elseif step == 'quarantine' and is_outside then
   -- On a promoted replica, `since` is in the future, because the old master may still grant locks.
-  local ends_ms = math.max(now_ms(), tonumber(kept[5]) or 0) + given
-  return tagged(write('high', kept[1] or 0, 'run', run_now, 'until', string.format('%.0f', ends_ms)))
+  local ends_ms = math.max(now_ms(), since_ms or 0) + given
+  return tagged(write('high', stored_high or 0, 'run', run_now, 'until', string.format('%.0f', ends_ms)))
 elseif step == 'recover' and until_ms and until_ms == tonumber(given) and now_ms() >= until_ms then
-  local shown = string.format('%.0f', math.max(high or 0, reach, now_ms()))
-  if is_quorum and not kept[4] then
-    local ends_ms = (tonumber(kept[5]) or 0) + (tonumber(kept[6]) or 0)
-    if ends_ms > now_ms() and not (kept[7] and kept[7] == kept[5]) then
+  local shown = string.format('%.0f', math.max(high or 0, least_high, now_ms()))
+  if is_quorum and not begun then
+    local ends_ms, is_ended_by_operator = (since_ms or 0) + grace_ms, ended and ended == since
+    if ends_ms > now_ms() and not is_ended_by_operator then
       redis.call('HSET', KEYS[1], 'until', string.format('%.0f', ends_ms))
       return tagged('unchanged')
     end

@@ -3,14 +3,20 @@
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
 -- KEYS[2]      the client's witness key (part/witness.lua)
 -- KEYS[3]      a key that never exists, if the connection must not be in database 0
--- ARGV[3..]    the client's options and memory: see check/client.lua
--- Returns      `needs-database` if the connection may be in database 0 after all,
---              `needs-facts - id since` if the client must look up facts and ask again, or `needs-slots` if it must first
---              check the hash slots that it knows. Otherwise these words, with `-` for an empty one: `checked`; how scripts
---              can detect a restart (witness, id, both or none); the server's ID; `since`; 1 if a grace period has just
---              begun, or else 0; the time left in it; the node and its term; the eviction policy; the cluster's epoch; the
---              reason (check/reasons.lua), for the transcripts; a different setup that another client is using; and the
---              server's traits (check/traits.lua)
+-- ARGV[3..]    the client's options and memory, as `name=value`: see check/client.lua
+-- Returns      one of these. A field that is empty or doesn't apply is left out:
+--   needs-database        the connection may be in database 0 after all
+--   needs-facts id= since=   the client must look up INFO and the server's settings, and ask again
+--   needs-slots           it must first check the hash slots that it knows
+--   checked
+--     signs=              how scripts can detect a restart: `witness`, `id`, `both` or `none`
+--     id=, since=         the server's ID, and the record's date (check/record.lua)
+--     grace_left_ms=      the time left in the grace period
+--     grace=begun         that period has just begun
+--     reason=             the reason for it (check/reasons.lua), for the transcripts
+--     node_term=, epoch=  the cluster node with its term (check/server.lua), and the cluster's epoch
+--     other_setup=        a different setup that another client is using
+--     eviction_policy=, traits=   only for the client's first check (check/traits.lua)
 --- @include "part/head"
 --- @include "check/client"
 --- @include "check/server"
@@ -20,6 +26,14 @@
 --- @include "check/change"
 --- @include "check/reasons"
 --- @include "check/update"
+
+-- Takes the fields as pairs of a name and a value.
+local function reply(keyword, fields)
+  for _, field in ipairs(fields) do
+    keyword = field[2] and field[2] ~= '' and keyword .. ' ' .. field[1] .. '=' .. field[2] or keyword
+  end
+  return tagged(keyword)
+end
 
 -- A script can't ask for its database, but Redis refuses to move a key to the database that it is in.
 if KEYS[3] and redis.pcall('MOVE', KEYS[3], 0) ~= 0 then
@@ -35,11 +49,11 @@ if client.skips_grace then
   date_for_older_versions(server, record, client)
   save(record)
   server.has_witness = server.needs_witness and write_witness(KEYS[2]) or server.has_witness
-  return tagged('checked ' .. signs_of(server) .. ' - - 0 0 - - - - - -')
+  return reply('checked', { { 'signs', signs_of(server) } })
 end
 
 if needs_facts(server, record, client) then
-  return tagged('needs-facts - ' .. (server.own_id or '-') .. ' ' .. (record.since_ms and record.since or '-'))
+  return reply('needs-facts', { { 'id', server.own_id }, { 'since', record.since_ms and record.since } })
 end
 
 forget_unproven_date(server, record, client)
@@ -47,7 +61,7 @@ read_cluster(server)
 server.change = change_of(server, record, client)
 local grace = plan_grace(server, record, client)
 if client.is_sweep and not grace.is_lengthened and not server.change then
-  return tagged('checked - - - 0 0 - - - - - -')
+  return tagged('checked')
 elseif needs_slots(server, client, grace) then
   return tagged('needs-slots')
 end
@@ -60,17 +74,16 @@ set_expiry(server, record, client, grace)
 
 -- A second loss during a grace period counts as another beginning, because it may have undone the check of all slots.
 local has_begun = grace.until_ms > server.now and (server.change or record.until_ms <= server.now)
-return tagged(table.concat({
-  'checked',
-  signs_of(server),
-  server.id == '' and '-' or server.id,
-  whole(grace.since_ms),
-  has_begun and 1 or 0,
-  whole(math.max(0, grace.until_ms - server.now)),
-  server.node_term,
-  client.is_first and eviction_policy_of(server) or '-',
-  info_field(server.cluster, 'cluster_current_epoch') or '-',
-  grace.reason or '-',
-  other_setup or '-',
-  client.is_first and traits_of(server) or '-',
-}, ' '))
+return reply('checked', {
+  { 'signs', signs_of(server) },
+  { 'id', server.id },
+  { 'since', whole(grace.since_ms) },
+  { 'grace_left_ms', grace.until_ms > server.now and whole(grace.until_ms - server.now) },
+  { 'grace', has_begun and 'begun' },
+  { 'reason', grace.reason },
+  { 'node_term', server.node_term },
+  { 'epoch', info_field(server.cluster, 'cluster_current_epoch') },
+  { 'other_setup', other_setup },
+  { 'eviction_policy', client.is_first and eviction_policy_of(server) },
+  { 'traits', client.is_first and traits_of(server) },
+})

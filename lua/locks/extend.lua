@@ -3,28 +3,29 @@
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
 -- KEYS[3..]   four for each resource: the lock, its counter, the value's tombstone, and its confirmed token
 -- ARGV[6..]   seven for each request: number of resources; value; TTL, ms; token; `exclusive` or `shared`; `extend`, or
---             `assert` to write only during a grace period; and `-`, or the `until_ms` of a `contested` answer to insist
+--             `assert` to write only during a grace period; and `no`, or the `until_ms` of a `contested` answer to insist
 -- Returns     a line for each request. `until_ms` is the end of the grace period. It is left out once the server has
 --             recovered, which comes after that end. Until then, reclaims and `assert` still write:
---   extended until_ms
---   lost until_ms            the value no longer holds all resources
---   contested until_ms why   the server has granted a larger token, which may have been to an attempt that failed
+--   extended until_ms=
+--   lost until_ms=             the value no longer holds all resources
+--   contested until_ms= why=   the server has granted a larger token, which may have been to an attempt that failed
 --   broken message
 --- @include "part/record"
 --- @include "part/counter"
 --- @include "part/held"
 
-local grace = until_ms and string.format(' %.0f', until_ms) or ''
+local grace = until_ms and string.format(' until_ms=%.0f', until_ms) or ''
 local grace_left_ms = until_ms and until_ms - now_ms() or 0
 
 -- Returns `lost` if there is certainly a later holder, `contested` if there may be one, and otherwise nil (spec: rivalOf).
 -- Proof of a later holder is a tombstone, a stored value without a token, or a larger confirmed token, because only holders
 -- confirm. Readers don't exclude each other, so a confirmed token only beats a reader if a stored exclusive lock carries it.
 local function rival(key, token, is_reader)
-  local found = redis.call('MGET', KEYS[key], KEYS[key + 1], KEYS[key + 2], KEYS[key + 3])
-  local stored = found[1] and (tonumber(string.match(found[1], '|(%d+)$')) or math.huge) or 0
-  local counter, confirmed = tonumber(found[2]) or 0, tonumber(found[4]) or 0
-  if found[3] or stored == math.huge or (confirmed > token and (not is_reader or stored == confirmed)) then
+  local holder, last_token, is_released, confirmed_token = unpack(redis.call('MGET', unpack(KEYS, key, key + 3)))
+  local stored = holder and tonumber(string.match(holder, '|(%d+)$')) or 0
+  local is_foreign = holder and not string.find(holder, '|%d+$')
+  local counter, confirmed = tonumber(last_token) or 0, tonumber(confirmed_token) or 0
+  if is_released or is_foreign or (confirmed > token and (not is_reader or stored == confirmed)) then
     return 'lost'
   elseif stored >= token or (counter > token and not is_reader) then
     return 'contested'
@@ -33,41 +34,41 @@ end
 
 -- Stores a lock during a grace period, and records that its token belongs to a real holder.
 local function confirm(key, value, ttl_ms, token, is_reader, is_missing)
+  local lock, counter, confirmed = KEYS[key], KEYS[key + 1], KEYS[key + 3]
   if not is_reader and is_missing then
-    redis.call('SET', KEYS[key], value .. '|' .. token, 'PX', ttl_ms)
+    redis.call('SET', lock, value .. '|' .. token, 'PX', ttl_ms)
   elseif not is_reader then
-    redis.call('SET', KEYS[key], value .. '|' .. token, 'KEEPTTL')
-  elseif redis.call('TYPE', KEYS[key]).ok == 'string' then
-    redis.call('DEL', KEYS[key])
+    redis.call('SET', lock, value .. '|' .. token, 'KEEPTTL')
+  elseif redis.call('TYPE', lock).ok == 'string' then
+    redis.call('DEL', lock)
   end
-  local found = redis.call('MGET', KEYS[key + 1], KEYS[key + 3])
-  if tonumber(token) > (tonumber(found[1]) or 0) then
-    redis.call('SET', KEYS[key + 1], token, 'PX', idle_ms)
+  local last_token, confirmed_token = unpack(redis.call('MGET', counter, confirmed))
+  if tonumber(token) > (tonumber(last_token) or 0) then
+    redis.call('SET', counter, token, 'PX', idle_ms)
   end
   -- The missing counter stood for `high`, and must not decrease: clients without a grace period keep drawing tokens. They
   -- only do so once there is a floor (part/record.lua).
-  if not tonumber(found[1]) and floor > 0 and high > floor then
+  if not tonumber(last_token) and floor > 0 and high > floor then
     floor = high
     redis.call('HSET', record, 'floor', string.format('%.0f', floor))
   end
-  if grace_left_ms > 0 and tonumber(token) >= (tonumber(found[2]) or 0) then
-    redis.call('SET', KEYS[key + 3], token, 'PX', string.format('%.0f', grace_left_ms))
+  if grace_left_ms > 0 and tonumber(token) >= (tonumber(confirmed_token) or 0) then
+    redis.call('SET', confirmed, token, 'PX', string.format('%.0f', grace_left_ms))
   end
   raise_high(tonumber(token))
 end
 
--- Returns the answer, or nil if the record must be checked first.
 local function extend(first, last, value, ttl_ms, token, mode, action, insists_on)
   local is_reader, is_missing, is_contested = mode == 'shared', {}, false
   for i = first, last, 4 do
-    local held = holds(KEYS[i], value)
-    if type(held) == 'string' then
-      return held
+    local is_held, broken = holds(KEYS[i], value)
+    if broken then
+      return broken
     end
-    is_missing[i] = not held or nil
+    is_missing[i] = not is_held or nil
   end
   if not is_checked and (next(is_missing) or action == 'assert') then
-    return nil
+    return 'unchecked'
   end
   for i in pairs(is_missing) do
     local doubt = not until_ms and 'lost' or rival(i, tonumber(token), is_reader)
@@ -77,7 +78,7 @@ local function extend(first, last, value, ttl_ms, token, mode, action, insists_o
     is_contested = is_contested or doubt
   end
   if is_contested and tonumber(insists_on) ~= until_ms then
-    return 'contested' .. grace .. ' ' .. (redis.call('HGET', record, 'why') or '-')
+    return 'contested' .. grace .. ' why=' .. (redis.call('HGET', record, 'why') or 'unknown')
   end
   for i = first, last, 4 do
     if until_ms then
@@ -92,11 +93,12 @@ end
 
 local answers, key = {}, 3
 for arg = 6, #ARGV, 7 do
-  local last = key + 4 * ARGV[arg] - 1
-  local answer = extend(key, last, unpack(ARGV, arg + 1, arg + 6))
-  if not answer then
+  local count, value, ttl_ms, token, mode, action, insists_on = unpack(ARGV, arg, arg + 6)
+  local last = key + 4 * count - 1
+  local answer = extend(key, last, value, ttl_ms, token, mode, action, insists_on)
+  if answer == 'unchecked' then
     save_high()
-    return tagged('unchecked')
+    return tagged(answer)
   end
   answers[#answers + 1] = answer
   key = last + 1

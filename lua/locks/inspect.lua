@@ -7,30 +7,31 @@
 -- ARGV[3..4]  flags: `run-id` if marks contain the run ID, and `quorum` if there are other servers; and a unique name
 --             for this read
 -- Returns     one of:
---   voting high marks          the marks are those of all servers with which this one started
---   amnesiac now_ms mark
---   quarantined left_ms high
---   unrecovered until_ms high
+--   voting high= marks=          the marks, separated by commas, are those of all servers with which this one started
+--   amnesiac now_ms= mark=       the server hasn't joined the quorum
+--   quarantined left_ms= high=   it is in a grace period, or needs one
+--   unrecovered until_ms= high=  that period is over, but admit.lua hasn't recovered the counters yet
 --- @include "part/head"
 --- @include "part/clock"
 --- @include "part/server-id"
 
-local run_now = string.find(ARGV[3], 'run-id', 1, true) and info_field(info('server'), 'run_id') or ''
-local kept = redis.call('HMGET', KEYS[1], 'high', 'run', 'until', 'mark', 'begun')
-local high, run, until_ms, mark = tonumber(kept[1]), kept[2], tonumber(kept[3]), kept[4]
-local is_unproven = string.find(ARGV[3], 'quorum') and not kept[5] and not until_ms
+local flags, read_name = ARGV[3], ARGV[4]
+local run_now = string.find(flags, 'run-id', 1, true) and info_field(info('server'), 'run_id') or ''
+local stored_high, run, stored_until, mark, begun = unpack(redis.call('HMGET', KEYS[1], 'high', 'run', 'until', 'mark', 'begun'))
+local high, until_ms = tonumber(stored_high), tonumber(stored_until)
+local is_unproven = string.find(flags, 'quorum') and not begun and not until_ms
 if not high or (is_unproven and mark) then
   if not mark or string.sub(mark, 1, #run_now + 1) ~= run_now .. '|' then
-    mark = run_now .. '|' .. table.concat(redis.call('TIME'), '.') .. '|' .. ARGV[4]
+    mark = run_now .. '|' .. table.concat(redis.call('TIME'), '.') .. '|' .. read_name
     redis.call('HSET', KEYS[1], 'mark', mark)
   end
-  return tagged(string.format('amnesiac %.0f %s', now_ms(), mark))
+  return tagged(string.format('amnesiac now_ms=%.0f mark=%s', now_ms(), mark))
 elseif is_unproven or (run_now ~= '' and run and run ~= '' and run ~= run_now) then
   -- The server may have lost locks, and check.lua hasn't started its grace period yet.
-  return tagged(string.format('quarantined 0 %.0f', high))
+  return tagged(string.format('quarantined left_ms=0 high=%.0f', high))
 elseif not until_ms then
-  return tagged(string.format('voting %.0f', high) .. (kept[5] and ' ' .. kept[5] or ''))
+  return tagged(string.format('voting high=%.0f', high) .. (begun and ' marks=' .. string.gsub(begun, ' ', ',') or ''))
 elseif until_ms > now_ms() then
-  return tagged(string.format('quarantined %.0f %.0f', until_ms - now_ms(), high))
+  return tagged(string.format('quarantined left_ms=%.0f high=%.0f', until_ms - now_ms(), high))
 end
-return tagged(string.format('unrecovered %.0f %.0f', until_ms, high))
+return tagged(string.format('unrecovered until_ms=%.0f high=%.0f', until_ms, high))

@@ -25,8 +25,9 @@ end
 
 local answers, refused, key = {}, refusal(), 3
 for arg = 6, #ARGV, 4 do
-  local last = key + 3 * ARGV[arg] - 1
-  answers[#answers + 1] = refused or join(key, last, unpack(ARGV, arg + 1, arg + 3))
+  local count, value, ttl_ms, token = unpack(ARGV, arg, arg + 3)
+  local last = key + 3 * count - 1
+  answers[#answers + 1] = refused or join(key, last, value, ttl_ms, token)
   key = last + 1
 end
 save_high()

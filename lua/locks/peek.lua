@@ -2,14 +2,19 @@
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
 -- KEYS[3..]   two for each request: the lock and its counter
 -- Returns     a line for each request:
---   holder value token left_ms readers   for a shared lock, the reader that stays longest and the latest token
+--   holder value= token= left_ms= readers=   for a shared lock, the reader that stays longest and the latest token. A string
+--                                            that isn't tidelock's has the value `-` and the token 0
 --   free
---   quarantined left_ms why              the lock is missing, but its holder may still reclaim it
+--   quarantined left_ms= why=                the lock is missing, but its holder may still reclaim it
+--   broken message
 --- @include "part/record"
 if not is_checked then
   return tagged('unchecked')
 end
 --- @include "part/refusal"
+--- @include "part/holder"
+
+local HOLDER = 'holder value=%s token=%s left_ms=%.0f readers=%d'
 
 local function peek(lock, counter)
   local holder = redis.pcall('GET', lock)
@@ -19,20 +24,20 @@ local function peek(lock, counter)
       -- Reserved for a waiter, which doesn't hold it yet (part/hand-over.lua).
       return 'free'
     end
-    return string.format('holder %s %s %.0f 0', value or '-', token or '0', redis.call('PTTL', lock))
+    return string.format(HOLDER, value or '-', token or '0', redis.call('PTTL', lock), 0)
   elseif holder and redis.call('TYPE', lock).ok ~= 'zset' then
     return 'broken ' .. holder.err
   end
   local now, count, last = now_ms(), 0, nil
   local readers = redis.call('ZRANGEBYSCORE', lock, string.format('(%.0f', now), '+inf', 'WITHSCORES')
   for i = 1, #readers, 2 do
-    if readers[i] ~= '!' then
+    if readers[i] ~= WAITING_WRITER then
       count, last = count + 1, i
     end
   end
   if last then
     local token = redis.call('GET', counter) or '0'
-    return string.format('holder %s %s %.0f %d', readers[last], token, readers[last + 1] - now, count)
+    return string.format(HOLDER, readers[last], token, readers[last + 1] - now, count)
   end
   return until_ms and until_ms > now and refusal() or 'free'
 end

@@ -4,9 +4,9 @@
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
 -- KEYS[2..]   two sorted sets for each resource: its clients by ticket, and the same clients by deadline
 -- ARGV[3]     the command that notifies waiting clients: PUBLISH, or SPUBLISH on a cluster
--- ARGV[4..]   four for each request: number of resources; client; ticket; and how long the client keeps its place, ms.
---             The ticket 0 asks for a new one, -1 leaves the queues, and -2 also notifies the other clients
--- Returns     a line for each request: `place`, the largest number of clients ahead in any queue, and the ticket
+-- ARGV[4..]   five for each request: number of resources; client; its ticket, or `new`; how long it keeps its place, ms; and
+--             `stay` to take or renew that place, `leave`, or `give-up`, which leaves and notifies the other clients
+-- Returns     a line for each request: `place ahead= ticket=`, with the largest number of clients ahead in any queue; or `left`
 --- @include "part/head"
 --- @include "part/clock"
 
@@ -27,38 +27,41 @@ local function next_ticket(queue, waiter)
   return tonumber(mine) or (tonumber(last) or 0) + 1
 end
 
-local function stand(first, last, waiter, ticket, life_ms)
-  local before, wanted = 0, ticket
+-- Without a ticket, the client gets one that puts it last in every queue in which it has no place yet.
+local function stay(first, last, waiter, given_ticket, life_ms)
+  local ahead, ticket = 0, given_ticket or 0
   for i = first, last, 2 do
     purge(KEYS[i], KEYS[i + 1])
-    wanted = math.max(wanted, ticket > 0 and ticket or next_ticket(KEYS[i], waiter))
+    ticket = given_ticket or math.max(ticket, next_ticket(KEYS[i], waiter))
   end
   for i = first, last, 2 do
-    redis.call('ZADD', KEYS[i], string.format('%.0f', wanted), waiter)
-    redis.call('ZADD', KEYS[i + 1], string.format('%.0f', now_ms() + life_ms), waiter)
+    local queue, alive = KEYS[i], KEYS[i + 1]
+    redis.call('ZADD', queue, string.format('%.0f', ticket), waiter)
+    redis.call('ZADD', alive, string.format('%.0f', now_ms() + life_ms), waiter)
     for key = i, i + 1 do
       if redis.call('PTTL', KEYS[key]) < life_ms then
         redis.call('PEXPIRE', KEYS[key], life_ms)
       end
     end
-    before = math.max(before, redis.call('ZRANK', KEYS[i], waiter))
+    ahead = math.max(ahead, redis.call('ZRANK', queue, waiter))
   end
-  return string.format('place %d %.0f', before, wanted)
+  return string.format('place ahead=%d ticket=%.0f', ahead, ticket)
 end
 
-local answers, key = {}, 2
-for arg = 4, #ARGV, 4 do
-  local last, ticket = key + 2 * ARGV[arg] - 1, tonumber(ARGV[arg + 2])
-  if ticket < 0 then
+local publish, answers, key = ARGV[3], {}, 2
+for arg = 4, #ARGV, 5 do
+  local count, waiter, ticket, life_ms, action = unpack(ARGV, arg, arg + 4)
+  local last = key + 2 * count - 1
+  if action == 'stay' then
+    answers[#answers + 1] = stay(key, last, waiter, tonumber(ticket), tonumber(life_ms))
+  else
     for i = key, last, 2 do
-      leave(KEYS[i], KEYS[i + 1], ARGV[arg + 1])
-      if ticket == -2 and redis.call('EXISTS', KEYS[i]) == 1 then
-        redis.pcall(ARGV[3], KEYS[i], ARGV[arg + 1])
+      leave(KEYS[i], KEYS[i + 1], waiter)
+      if action == 'give-up' and redis.call('EXISTS', KEYS[i]) == 1 then
+        redis.pcall(publish, KEYS[i], waiter)
       end
     end
-    answers[#answers + 1] = 'place 0 0'
-  else
-    answers[#answers + 1] = stand(key, last, ARGV[arg + 1], ticket, tonumber(ARGV[arg + 3]))
+    answers[#answers + 1] = 'left'
   end
   key = last + 1
 end

@@ -9,10 +9,13 @@
 --- @include "part/held"
 
 local function raise(first, last, value, token)
+  if not high then
+    return 'lost'
+  end
   for i = first, last, 2 do
-    local held = high and holds(KEYS[i], value)
-    if held ~= true then
-      return held or 'lost'
+    local is_held, broken = holds(KEYS[i], value)
+    if not is_held then
+      return broken or 'lost'
     end
   end
   for i = first, last, 2 do
@@ -27,8 +30,9 @@ end
 
 local answers, key = {}, 3
 for arg = 6, #ARGV, 3 do
-  local last = key + 2 * ARGV[arg] - 1
-  answers[#answers + 1] = raise(key, last, ARGV[arg + 1], ARGV[arg + 2])
+  local count, value, token = unpack(ARGV, arg, arg + 2)
+  local last = key + 2 * count - 1
+  answers[#answers + 1] = raise(key, last, value, token)
   key = last + 1
 end
 save_high()

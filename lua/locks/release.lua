@@ -4,25 +4,26 @@
 -- KEYS[3..]   four for each resource, one request after another: the lock, its counter, the value's tombstone, its queue
 -- ARGV[6]     the TTL of a tombstone in ms, or 0 for none
 -- ARGV[7]     the command that notifies waiting clients: PUBLISH, or SPUBLISH on a cluster
--- ARGV[8..]   four for each request: number of resources; value; 1 to notify waiters, 0 for a grant that got no quorum, or
---             2 to notify them and leave no tombstone on the resources that the value doesn't hold;
---             and 0, or for a forced release the least TTL of its tombstone in ms. That tombstone also outlives the lock
+-- ARGV[8..]   four for each request: number of resources; value; audience; and `forced_ms`
+--   audience    `waiters` hands the lock over or publishes the release. `nobody` does neither, for a grant that got no quorum.
+--               `sweep` is like `waiters`, but leaves no tombstone on the resources that the value doesn't hold
+--   forced_ms   0 for the holder's own release. A forced release leaves a tombstone that lasts this long, and outlives the lock
 -- Returns     a line for each request: `broken message`, or `released` and the number of resources that the value still held.
 --             These fields may follow:
 --   subscribers=    how many were told of the release, unless that is 0
 --   holder_token=, counter=, server=   only if a holder's own release misses its lock: the token of the present holder and the
 --                   resource's counter, each 0 if there is none; and `open`, `paused` or `empty` (see `server_state`)
-local publish = ARGV[7]
+local tombstone_ms, publish = tonumber(ARGV[6]), ARGV[7]
 --- @include "part/record"
 --- @include "part/tell"
 --- @include "part/holder"
 --- @include "part/counter"
 --- @include "part/hand-over"
 
-local tombstone_ms = tonumber(ARGV[6])
 -- A waiter can die just before its turn, so one that wants a longer TTL has to ask for the lock itself.
 local MAX_HANDED_TTL_MS = 10000
-local is_open = is_checked and has_joined and not until_ms
+local may_reclaim = not is_checked or until_ms
+local is_open = has_joined and not may_reclaim
 -- A waiter can't tell whether a message comes from a server that has restarted. So grant only if this script can detect a
 -- restart by itself, which it can't if `sign` is `record`.
 local may_grant = is_open and sign ~= 'record'
@@ -41,23 +42,24 @@ local function granter(lock, counter)
   end
 end
 
--- Removes a reader, and returns whether it was there and whether it was the last. A waiting writer (`!`) remains.
+-- Removes a reader, and returns whether it was there and whether it was the last. A waiting writer remains.
 local function leave(lock, value)
   redis.call('ZREMRANGEBYSCORE', lock, '-inf', now_ms())
   if redis.call('ZREM', lock, value) == 0 then
     return false
   end
   local first = redis.call('ZRANGE', lock, 0, 1)
-  return true, not first[1] or (first[1] == '!' and not first[2])
+  return true, not first[1] or (first[1] == WAITING_WRITER and not first[2])
 end
 
 -- A reader gives up its reservation silently, and then takes the shared lock. The first writer in the queue is told to ask
 -- again, because it only keeps new readers out, and listens for their release, once it has seen them.
 local function wake_first_writer(lock, queue)
   for _, entry in ipairs(redis.call('ZRANGE', queue, 0, MAX_SKIPPED - 1)) do
-    local client = string.match(entry, '^[^*]%S*')
-    if client then
-      return tell(inbox_of(lock, queue, client), 'later')
+    local waiter = string.match(entry, '^%S+')
+    if not is_gathering(waiter) then
+      tell(inbox_of(lock, queue, waiter), 'later')
+      return
     end
   end
 end
@@ -71,63 +73,66 @@ end
 local function describe_missing(missing)
   local holder_token, counter = 0, 0
   for _, i in ipairs(missing) do
-    local found = redis.call('MGET', KEYS[i], KEYS[i + 1])
-    holder_token = math.max(holder_token, tonumber(string.match(found[1] or '', '|(%d+)$')) or 0)
-    counter = math.max(counter, tonumber(found[2]) or 0)
+    local holder, last_token = unpack(redis.call('MGET', KEYS[i], KEYS[i + 1]))
+    holder_token = math.max(holder_token, tonumber(string.match(holder or '', '|(%d+)$')) or 0)
+    counter = math.max(counter, tonumber(last_token) or 0)
   end
   return string.format(' holder_token=%.0f counter=%.0f server=%s', holder_token, counter, server_state())
 end
 
-local function release(first, last, value, mode, revoked_ms)
-  local count, heard, missing, notifies = 0, 0, {}, mode ~= '0'
+local function release(first, last, value, audience, forced_ms)
+  local count, heard, missing = 0, 0, {}
+  local notifies, is_forced = audience ~= 'nobody', forced_ms > 0
   for i = first, last, 4 do
-    local holder = redis.pcall('GET', KEYS[i])
-    local keep_ms = revoked_ms > 0 and math.max(revoked_ms, redis.call('PTTL', KEYS[i]) + 1) or 0
+    local lock, counter, tombstone, queue = KEYS[i], KEYS[i + 1], KEYS[i + 2], KEYS[i + 3]
+    local holder = redis.pcall('GET', lock)
+    local keep_ms = is_forced and math.max(forced_ms, redis.call('PTTL', lock) + 1) or 0
     local was_held, is_free
     if type(holder) ~= 'table' then
       local token = token_of(holder, value)
-      was_held = token and redis.call('DEL', KEYS[i])
+      local was_reserved = token == 0
+      was_held = token and redis.call('DEL', lock)
       -- A reservation hasn't brought the counter up to date, so its successor has to ask for a token.
-      local grant_to = token ~= 0 and granter(KEYS[i], KEYS[i + 1])
-      is_free = token and not (notifies and hand_over(KEYS[i], KEYS[i + 3], token, grant_to))
-      if token == 0 and not notifies then
-        wake_first_writer(KEYS[i], KEYS[i + 3])
+      local grant_to = not was_reserved and granter(lock, counter)
+      is_free = token and not (notifies and hand_over(lock, queue, token, grant_to))
+      if was_reserved and not notifies then
+        wake_first_writer(lock, queue)
       end
-    elseif is_shared(KEYS[i]) then
-      was_held, is_free = leave(KEYS[i], value)
-      -- Only peek.lua needed the readers' counter. In a grace period, reclaims need it too.
-      if is_free and is_checked and not until_ms then
-        redis.call('DEL', KEYS[i + 1])
+    elseif is_shared(lock) then
+      was_held, is_free = leave(lock, value)
+      -- Only peek.lua needed the readers' counter, unless they may have to reclaim their locks.
+      if is_free and not may_reclaim then
+        redis.call('DEL', counter)
         -- If the writers raced for the lock instead, the closest one could win every time.
-        is_free = not (notifies and hand_over(KEYS[i], KEYS[i + 3], 0))
+        is_free = not (notifies and hand_over(lock, queue, 0))
       end
     else
       return 'broken ' .. holder.err
     end
     if was_held then
       count = count + 1
-    elseif mode == '1' and revoked_ms == 0 then
+    elseif audience == 'waiters' and not is_forced then
       missing[#missing + 1] = i
     end
     -- A request for a missing lock may still be on its way. After a restart, so may a reclaim.
-    if (not was_held and mode ~= '2') or (was_held and (not is_checked or until_ms)) then
+    if (not was_held and audience ~= 'sweep') or (was_held and may_reclaim) then
       keep_ms = math.max(keep_ms, tombstone_ms)
     end
-    if keep_ms > 0 and keep_ms > redis.call('PTTL', KEYS[i + 2]) then
-      redis.call('SET', KEYS[i + 2], '', 'PX', keep_ms)
+    if keep_ms > 0 and keep_ms > redis.call('PTTL', tombstone) then
+      redis.call('SET', tombstone, '', 'PX', keep_ms)
     end
     if is_free and notifies then
-      heard = heard + tell(channel_of(KEYS[i], KEYS[i + 3]), value)
+      heard = heard + tell(channel_of(lock, queue), value)
     end
   end
   return 'released ' .. count .. (heard > 0 and ' subscribers=' .. heard or '') .. (missing[1] and describe_missing(missing) or '')
 end
 
 local answers, key = {}, 3
-for i = 1, (#ARGV - 7) / 4 do
-  local arg = 4 * i + 4
-  local last = key + 4 * ARGV[arg] - 1
-  answers[i] = release(key, last, ARGV[arg + 1], ARGV[arg + 2], tonumber(ARGV[arg + 3]))
+for arg = 8, #ARGV, 4 do
+  local count, value, audience, forced_ms = unpack(ARGV, arg, arg + 3)
+  local last = key + 4 * count - 1
+  answers[#answers + 1] = release(key, last, value, audience, tonumber(forced_ms))
   key = last + 1
 end
 save_high()

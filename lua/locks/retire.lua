@@ -7,9 +7,10 @@
 --- @include "part/head"
 --- @include "part/clock"
 
-local kept = redis.call('HMGET', KEYS[1], 'high', 'since', 'until')
-local until_ms = now_ms() + ARGV[3]
-if ARGV[3] == '0' or not kept[1] or kept[2] == ARGV[4] or (tonumber(kept[3]) or 0) >= until_ms then
+local pause_ms, new_master_since = tonumber(ARGV[3]), ARGV[4]
+local high, since, stored_until = unpack(redis.call('HMGET', KEYS[1], 'high', 'since', 'until'))
+local until_ms = now_ms() + pause_ms
+if pause_ms == 0 or not high or since == new_master_since or (tonumber(stored_until) or 0) >= until_ms then
   return tagged('unchanged')
 end
 redis.call('HSET', KEYS[1], 'until', string.format('%.0f', until_ms))

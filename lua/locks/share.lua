@@ -3,9 +3,10 @@
 -- smaller than those of all later ones.
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
 -- KEYS[3..]   three for each resource, as in acquire.lua
--- ARGV[6..]   five for each request: number of resources; value; TTL, ms; the largest counter that the client knows; and 0
---             for a new token, or the token of a lock that a quorum has already granted
--- Returns     a line for each request: `granted token`, `held ttl_ms counter waiting-writer`, or a refusal of acquire.lua
+-- ARGV[6..]   five for each request: number of resources; value; TTL, ms; a token; and `acquire` to get a larger token than
+--             that, or `copy` to store a lock that a quorum has already granted with that token
+-- Returns     a line for each request: `granted token`, or a refusal of acquire.lua. `held` has `by=waiting-writer` if a
+--             writer that waits is in the way
 --- @include "part/record"
 if not is_checked then
   return tagged('unchecked')
@@ -17,57 +18,55 @@ end
 local refused = refusal()
 local now = now_ms()
 
--- Returns how long this reader is blocked and by whom, nil if it isn't, or an error string if the key isn't a lock.
--- A waiting writer only blocks new readers, and not the copy of a lock that is already held.
-local function closed(lock, value, is_copy)
-  local kind = redis.call('TYPE', lock).ok
-  if kind == 'string' then
-    return redis.call('PTTL', lock)
-  elseif kind == 'zset' then
-    redis.call('ZREMRANGEBYSCORE', lock, '-inf', now)
-    local wanted = not is_copy and redis.call('ZSCORE', lock, '!')
-    if wanted and not redis.call('ZSCORE', lock, value) then
-      return wanted - now, 'waiting-writer'
-    end
-  elseif kind ~= 'none' then
-    return 'broken the lock is a ' .. kind
+-- Returns for how long a writer that waits keeps this reader out of a shared lock, or nil if none does. It only keeps out new
+-- readers, and not the copy of a lock that is already held.
+local function waiting_writer_ms(lock, value, is_copy)
+  redis.call('ZREMRANGEBYSCORE', lock, '-inf', now)
+  local ends_ms = not is_copy and redis.call('ZSCORE', lock, WAITING_WRITER)
+  if ends_ms and not redis.call('ZSCORE', lock, value) then
+    return ends_ms - now
   end
-  return nil
 end
 
-local function share(first, last, value, ttl_ms, hint, fixed)
-  local token, counters, held_ms, by, writer = math.max(hint, high), {}, nil, nil, nil
+local function share(first, last, value, ttl_ms, given_token, is_copy)
+  local token, counters, held_ms, by, writer = math.max(given_token, high), {}, nil, '', nil
   for i = first, last, 3 do
-    local counter = redis.pcall('GET', KEYS[i + 1])
-    if type(counter) == 'table' then
-      return 'broken ' .. counter.err
-    elseif redis.call('EXISTS', KEYS[i + 2]) == 1 then
+    local lock, counter, tombstone = KEYS[i], KEYS[i + 1], KEYS[i + 2]
+    local last_token = redis.pcall('GET', counter)
+    if type(last_token) == 'table' then
+      return 'broken ' .. last_token.err
+    elseif redis.call('EXISTS', tombstone) == 1 then
       return 'released'
     end
-    counters[i] = counter_value(counter)
+    counters[i] = counter_value(last_token)
     token = math.max(token, counters[i])
-    local ms, who = closed(KEYS[i], value, fixed > 0)
-    if type(ms) == 'string' then
-      return ms
-    elseif ms then
-      held_ms = (ms < 0 or (held_ms or 0) < 0) and -1 or math.max(held_ms or 0, ms)
-      by = by or who
-      writer = writer or redis.call('MGET', KEYS[i])[1]
+    local kind, blocked_ms = redis.call('TYPE', lock).ok, nil
+    if kind == 'string' then
+      blocked_ms, writer = redis.call('PTTL', lock), writer or redis.call('GET', lock)
+    elseif kind == 'zset' then
+      blocked_ms = waiting_writer_ms(lock, value, is_copy)
+      by = blocked_ms and ' by=waiting-writer' or by
+    elseif kind ~= 'none' then
+      return 'broken the lock is a ' .. kind
+    end
+    if blocked_ms then
+      held_ms = (blocked_ms < 0 or held_ms == -1) and -1 or math.max(held_ms or 0, blocked_ms)
     end
   end
   if held_ms then
-    return string.format('held %.0f %.0f', held_ms, token) .. (by and ' ' .. by or '') .. named(writer)
+    return string.format('held left_ms=%.0f counter=%.0f', held_ms, token) .. by .. holder_field(writer)
   end
-  token = fixed > 0 and fixed or token + 1
+  token = is_copy and given_token or token + 1
   local shown = string.format('%.0f', token)
   for i = first, last, 3 do
-    local deadline = math.max(now + ttl_ms, tonumber(redis.call('ZSCORE', KEYS[i], value)) or 0)
-    redis.call('ZADD', KEYS[i], string.format('%.0f', deadline), value)
-    if redis.call('PTTL', KEYS[i]) < ttl_ms then
-      redis.call('PEXPIRE', KEYS[i], ttl_ms)
+    local lock, counter = KEYS[i], KEYS[i + 1]
+    local deadline = math.max(now + ttl_ms, tonumber(redis.call('ZSCORE', lock, value)) or 0)
+    redis.call('ZADD', lock, string.format('%.0f', deadline), value)
+    if redis.call('PTTL', lock) < ttl_ms then
+      redis.call('PEXPIRE', lock, ttl_ms)
     end
     if token > counters[i] then
-      redis.call('SET', KEYS[i + 1], shown, 'PX', idle_ms)
+      redis.call('SET', counter, shown, 'PX', idle_ms)
     end
   end
   raise_high(token)
@@ -76,9 +75,9 @@ end
 
 local answers, key = {}, 3
 for arg = 6, #ARGV, 5 do
-  local last = key + 3 * ARGV[arg] - 1
-  local ttl_ms, hint, fixed = tonumber(ARGV[arg + 2]), tonumber(ARGV[arg + 3]), tonumber(ARGV[arg + 4])
-  answers[#answers + 1] = refused or share(key, last, ARGV[arg + 1], ttl_ms, hint, fixed)
+  local count, value, ttl_ms, token, action = unpack(ARGV, arg, arg + 4)
+  local last = key + 3 * count - 1
+  answers[#answers + 1] = refused or share(key, last, value, tonumber(ttl_ms), tonumber(token), action == 'copy')
   key = last + 1
 end
 save_high()

@@ -3,19 +3,18 @@
 -- tombstone and notifies nobody.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua, but KEYS[1] only routes the call, and can be the lock itself
 -- KEYS[2..]   the lock of each resource
--- ARGV[3..4]  the value; and the new TTL in ms, or 0 to release the lock
+-- ARGV[3..5]  the value; the new TTL in ms, which a release ignores; and `extend` or `release`
 -- Returns     `extended`, `lost` if the value doesn't hold all resources, `released count`, or `broken message`
 --- @include "part/head"
 --- @include "part/held"
 
-local value, ttl_ms, own = ARGV[3], ARGV[4], {}
-local is_release = ttl_ms == '0'
+local value, ttl_ms, is_release, own = ARGV[3], ARGV[4], ARGV[5] == 'release', {}
 for i = 2, #KEYS do
-  local held = holds(KEYS[i], value)
-  if type(held) == 'string' then
-    return tagged(held)
+  local is_held, broken = holds(KEYS[i], value)
+  if broken then
+    return tagged(broken)
   end
-  own[#own + 1] = held and KEYS[i] or nil
+  own[#own + 1] = is_held and KEYS[i] or nil
 end
 if not is_release and #own < #KEYS - 1 then
   return tagged('lost')

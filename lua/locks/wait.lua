@@ -4,12 +4,12 @@
 --   the first that is taken, and joins the queue of that one. The fixed order keeps two such callers from blocking each other.
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
 -- KEYS[3..]   for each request: three keys for each resource, as in acquire.lua; then the queue of each resource
--- ARGV[6..]   seven for each request: number of resources; value; TTL in ms, or 0 to leave the queues; smallest token; ticket;
---             client, which begins with `*` if it gathers; and the value whose locks this request takes over, which is that
---             of the client's previous request, or of its reservations
--- Returns     a line for each request, as acquire.lua. `held` is followed by `unqueued` if the holder is tidelock 0.1 or the
---             redlock package, whose releases ignore the queue, and by `unheard` if the client isn't subscribed here.
---             A request that leaves gets `released`, and the number of entries removed
+-- ARGV[6..]   eight for each request: number of resources; value; TTL, ms; smallest token; ticket; the waiter's name
+--             (part/inbox.lua); the value whose locks this request takes over, which is that of the waiter's previous request,
+--             or of its reservations; and `acquire`, or `leave` to only leave the queues
+-- Returns     a line for each request, as acquire.lua. Unless the waiter gathers, `held` has `hands_over=no` if the holder is
+--             tidelock 0.1 or the redlock package, whose releases ignore the queue, and `subscribed=no` if the waiter isn't
+--             subscribed here. A request that leaves gets `released`, and the number of entries removed
 --- @include "part/record"
 if not is_checked then
   return tagged('unchecked')
@@ -18,20 +18,20 @@ end
 --- @include "part/grant"
 --- @include "part/inbox"
 
--- A lock's queue is a sorted set of `client ttl_ms queued_at_ms value`, scored by ticket. Clients choose their tickets,
+-- A lock's queue is a sorted set of `waiter ttl_ms queued_at_ms value`, scored by ticket. Clients choose their tickets,
 -- so that all servers of a quorum agree on the order. Waiters repeat their requests every second.
 local QUEUE_TTL_MS = 3000
 
-local function enqueue(queue, ticket, client, ttl_ms, value)
-  redis.call('ZADD', queue, ticket, string.format('%s %s %.0f %s', client, ttl_ms, now_ms(), value))
+local function enqueue(queue, ticket, waiter, ttl_ms, value)
+  redis.call('ZADD', queue, ticket, string.format('%s %s %.0f %s', waiter, ttl_ms, now_ms(), value))
   redis.call('PEXPIRE', queue, QUEUE_TTL_MS)
 end
 
 -- Returns the number of entries removed.
-local function leave(queue, ticket, client)
+local function leave(queue, ticket, waiter)
   local count = 0
   for _, entry in ipairs(redis.call('ZRANGEBYSCORE', queue, ticket, ticket)) do
-    if string.match(entry, '^%S+') == client then
+    if string.match(entry, '^%S+') == waiter then
       count = count + redis.call('ZREM', queue, entry)
     end
   end
@@ -56,34 +56,36 @@ end
 
 local refused = refusal()
 
-local function wait(first, count, value, ttl_ms, least, ticket, client, replaced)
+local function wait(first, count, value, ttl_ms, least_token, ticket, waiter, replaced, action)
   local last, left = first + 3 * count - 1, 0
   for i = 1, count do
-    left = left + leave(KEYS[last + i], ticket, client)
+    left = left + leave(KEYS[last + i], ticket, waiter)
   end
-  if ttl_ms == '0' then
+  if action == 'leave' then
     return 'released ' .. left
   end
-  local answer = refused or grant(first, last, value, ttl_ms, tonumber(least), replaced)
+  local answer = refused or grant(first, last, value, ttl_ms, least_token, replaced)
   if not string.find(answer, '^held') then
     return answer
-  elseif string.sub(client, 1, 1) == '*' then
-    enqueue(reserve(first, count, replaced), ticket, client, ttl_ms, replaced)
+  elseif is_gathering(waiter) then
+    enqueue(reserve(first, count, replaced), ticket, waiter, ttl_ms, replaced)
     return answer
   end
-  enqueue(KEYS[last + 1], ticket, client, ttl_ms, value)
+  local lock, queue = KEYS[first], KEYS[last + 1]
+  enqueue(queue, ticket, waiter, ttl_ms, value)
   -- Only the values of later versions have a label, which follows the `@`.
-  local holder = redis.pcall('GET', KEYS[first])
+  local holder = redis.pcall('GET', lock)
   if type(holder) == 'string' and not string.find(holder, '@', 1, true) then
-    answer = answer .. ' unqueued'
+    answer = answer .. ' hands_over=no'
   end
-  return is_unheard(inbox_of(KEYS[first], KEYS[last + 1], client)) and answer .. ' unheard' or answer
+  return is_unheard(inbox_of(lock, queue, waiter)) and answer .. ' subscribed=no' or answer
 end
 
 local answers, key = {}, 3
-for arg = 6, #ARGV, 7 do
-  answers[#answers + 1] = wait(key, tonumber(ARGV[arg]), unpack(ARGV, arg + 1, arg + 6))
-  key = key + 4 * ARGV[arg]
+for arg = 6, #ARGV, 8 do
+  local count, value, ttl_ms, least_token, ticket, waiter, replaced, action = unpack(ARGV, arg, arg + 7)
+  answers[#answers + 1] = wait(key, tonumber(count), value, ttl_ms, tonumber(least_token), ticket, waiter, replaced, action)
+  key = key + 4 * count
 end
 save_high()
 return tagged(table.concat(answers, '\n'))

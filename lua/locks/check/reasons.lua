@@ -97,7 +97,7 @@ end
 
 -- Whether the client allows a server 15 minutes to start, and can see when it did.
 local function dates_start(server, client)
-  return client.distrusts_new and not client.trusts_disk and server.own_id
+  return client.distrusts_new and not client.trusts_disk and server.own_id ~= nil
 end
 
 -- If that loss was the start of this process, the other client has also assumed a quicker start.

@@ -113,7 +113,7 @@ end
 -- Saves the record with the signs by which later requests recognise this process (spec: remember).
 local function write_process(server, record, client)
   set(record, 'node', server.node)
-  set(record, 'ready', dates_start(server, client) or record.ready)
+  set(record, 'ready', dates_start(server, client) and server.own_id or record.ready)
   if client.trusts_disk then
     protect_tokens(server, record, client)
   elseif server.id ~= '' or server.change then

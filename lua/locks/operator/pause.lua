@@ -14,9 +14,10 @@ elseif info_field(info('replication'), 'role') == 'slave' then
   return { 'replica' }
 end
 
-local kept = redis.call('HMGET', KEYS[1], 'since', 'until')
-local since_ms = math.max(now_ms() + ARGV[1], tonumber(kept[1]) or 0)
-local until_ms = math.max(since_ms, tonumber(kept[2]) or 0)
+local pause_ms = ARGV[1]
+local stored_since, stored_until = unpack(redis.call('HMGET', KEYS[1], 'since', 'until'))
+local since_ms = math.max(now_ms() + pause_ms, tonumber(stored_since) or 0)
+local until_ms = math.max(since_ms, tonumber(stored_until) or 0)
 redis.call('HSET', KEYS[1], 'since', whole(since_ms), 'until', whole(until_ms), 'why', 'replaced', 'token-term', '')
 -- Clients of version 0.7 with restart: 'disk' ignore a new date if their policy has checked the record before.
 for _, field in ipairs(redis.call('HKEYS', KEYS[1])) do

@@ -6,11 +6,13 @@
 --- @include "../part/clock"
 --- @include "tokens"
 
-local kept = redis.call('HMGET', KEYS[1], 'since', 'until', 'why', 'grace', 'ended', 'former', 'replaces')
-local since_ms, why, grace_ms = tonumber(kept[1]) or 0, kept[3], tonumber(kept[4] or ARGV[1])
+local default_grace_ms = ARGV[1]
+local stored_since, stored_until, why, stored_grace, ended, former, replaces =
+  unpack(redis.call('HMGET', KEYS[1], 'since', 'until', 'why', 'grace', 'ended', 'former', 'replaces'))
+local since_ms, grace_ms = tonumber(stored_since) or 0, tonumber(stored_grace or default_grace_ms)
 -- Even if the server is granting locks, a client that has yet to check a recent loss would start a grace period.
-local is_pending = why and kept[5] ~= kept[1] and since_ms + grace_ms > now_ms()
-if (tonumber(kept[2]) or 0) <= now_ms() and not is_pending then
+local is_pending = why and ended ~= stored_since and since_ms + grace_ms > now_ms()
+if (tonumber(stored_until) or 0) <= now_ms() and not is_pending then
   return redis.call('EXISTS', KEYS[1]) == 1 and 'granting' or 'missing'
 end
 
@@ -18,13 +20,13 @@ local since = whole(math.min(since_ms, now_ms()))
 -- Older versions don't know `ended`, so a policy that has checked the old date must not find a new one.
 for _, field in ipairs(redis.call('HKEYS', KEYS[1])) do
   local checked, grace = string.match(redis.call('HGET', KEYS[1], field), '^(%S+) (%S+)$')
-  if string.find(field, '^checked:') and checked == kept[1] then
+  if string.find(field, '^checked:') and checked == stored_since then
     redis.call('HSET', KEYS[1], field, since .. ' ' .. grace)
   end
 end
 redis.call('HSET', KEYS[1], 'since', since, 'ended', since, 'until', 1)
 -- A client can stay connected to a demoted master for long. When it arrives, that must not look like a move (`takeover`).
-local former, replaces = kept[6], kept[7] or ''
+replaces = replaces or ''
 if former and not string.find(' ' .. replaces .. ' ', ' ' .. former .. ' ', 1, true) then
   local others = string.match(replaces, '^%S+ ?%S* ?%S*')
   redis.call('HSET', KEYS[1], 'replaces', others and former .. ' ' .. others or former)

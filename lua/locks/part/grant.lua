@@ -9,10 +9,10 @@ local function broken(key)
   return type(found) == 'table' and 'broken ' .. found.err
 end
 
--- Returns the remaining time of a shared lock's last reader, and its value. The member `!` is a waiting writer, which holds nothing.
+-- Returns the remaining time of a shared lock's last reader, and its value.
 local function readers_left_ms(lock)
   local last = redis.call('ZREVRANGE', lock, 0, 1, 'WITHSCORES')
-  local i = last[1] == '!' and 3 or 1
+  local i = last[1] == WAITING_WRITER and 3 or 1
   return last[i] and last[i + 1] - now_ms() or 0, last[i]
 end
 
@@ -22,36 +22,32 @@ end
 local function objection(first, last, value, token, replaced)
   local held_ms, readers_ms, own, writer, reader = nil, 0, {}, nil, nil
   for i = first, last, 3 do
-    local found = redis.call('MGET', KEYS[i], KEYS[i + 1], KEYS[i + 2])
-    local holder = found[1]
-    if found[3] then
-      return 'released'
-    elseif not tonumber(found[2]) then
-      local refused = broken(KEYS[i + 1])
-      if refused then
-        return refused
-      end
+    local lock, counter, tombstone = KEYS[i], KEYS[i + 1], KEYS[i + 2]
+    local holder, last_token, is_released = unpack(redis.call('MGET', lock, counter, tombstone))
+    local refused = is_released and 'released' or not tonumber(last_token) and broken(counter)
+    if refused then
+      return refused
     end
-    token = math.max(token, counter_value(found[2]))
+    token = math.max(token, counter_value(last_token))
     own[i] = token_of(holder, value)
     if holder and not own[i] and not (replaced and token_of(holder, replaced)) then
-      local left_ms = redis.call('PTTL', KEYS[i])
+      local left_ms = redis.call('PTTL', lock)
       held_ms = (left_ms < 0 or held_ms == -1) and -1 or math.max(held_ms or 0, left_ms)
       writer = writer or holder
-    elseif not holder and redis.call('EXISTS', KEYS[i]) == 1 then
-      if not is_shared(KEYS[i]) then
-        return broken(KEYS[i])
+    elseif not holder and redis.call('EXISTS', lock) == 1 then
+      if not is_shared(lock) then
+        return broken(lock)
       end
-      local left_ms, last_reader = readers_left_ms(KEYS[i])
+      local left_ms, last_reader = readers_left_ms(lock)
       if left_ms > readers_ms then
         readers_ms, reader = left_ms, last_reader
       end
     end
   end
   if held_ms then
-    return string.format('held %.0f %.0f', held_ms, token) .. named(writer)
+    return string.format('held left_ms=%.0f counter=%.0f', held_ms, token) .. holder_field(writer)
   elseif readers_ms > 0 then
-    return string.format('held %.0f %.0f readers', readers_ms, token) .. named(reader .. '|0')
+    return string.format('held left_ms=%.0f counter=%.0f by=readers', readers_ms, token) .. holder_field(reader .. '|0')
   end
   return nil, token, own
 end
@@ -83,9 +79,10 @@ local function grant(first, last, value, ttl_ms, least, replaced) -- tidelock: i
   end
   local shown = string.format('%.0f', token + 1)
   for i = first, last, 3 do
-    store(KEYS[i], value .. '|' .. shown, ttl_ms, own[i])
-    if replaced or redis.call('EXISTS', KEYS[i + 1]) == 1 then
-      redis.call('SET', KEYS[i + 1], shown, 'PX', idle_ms)
+    local lock, counter = KEYS[i], KEYS[i + 1]
+    store(lock, value .. '|' .. shown, ttl_ms, own[i])
+    if replaced or redis.call('EXISTS', counter) == 1 then
+      redis.call('SET', counter, shown, 'PX', idle_ms)
     end
   end
   raise_high(token + 1)

@@ -35,8 +35,8 @@ local function reserve(lock, value)
   redis.call('SET', lock, value .. '|0', 'PX', RESERVED_MS)
 end
 
--- Returns whether a waiter has been told that the lock is its own. `grant_to(value, ttl_ms)` may store the lock and return
--- its token. If it doesn't, the lock is reserved.
+-- Returns whether a waiter has been told that the lock is its own. If not, the caller publishes the release.
+-- `grant_to(value, ttl_ms)` may store the lock and return its token. If it doesn't, the lock is reserved.
 local function hand_over(lock, queue, last_token, grant_to)
   local broadcast, passed = channel_of(lock, queue), 0
   for _ = 1, MAX_SKIPPED do
@@ -44,34 +44,34 @@ local function hand_over(lock, queue, last_token, grant_to)
     if not entry then
       return false
     end
-    local mark, client, ttl_ms, queued_ms, value = string.match(entry, '^([*+]?)(%S+) (%d+) (%d+) (%S+)$')
-    local slot = mark == '+' and slot_of(lock, queue)
-    local channel = inbox_of(lock, queue, mark .. client)
-    local waited_ms = math.max(0, now_ms() - queued_ms)
-    local listening, unqueued = subscribers(channel, broadcast)
-    if waited_ms >= STALE_MS or (listening == 0 and mark ~= '*') then
+    local waiter, ttl_ms, queued_ms, value = string.match(entry, '^(%S+) (%d+) (%d+) (%S+)$')
+    local slot = is_permit(waiter) and slot_of(lock, queue)
+    local inbox, waited_ms = inbox_of(lock, queue, waiter), math.max(0, now_ms() - queued_ms)
+    local listeners, unqueued = subscribers(inbox, broadcast)
+    local can_count, gathers = listeners ~= nil, is_gathering(waiter)
+    -- Readers, callers that want several resources and clients of version 0.1 aren't in the queue, but listen on the lock's
+    -- own channel. While there are any, they go first at every second release.
+    local is_turn_of_unqueued = can_count and unqueued > 0 and last_token % 2 == 1
+    if waited_ms >= STALE_MS or (listeners == 0 and not gathers) then
       -- This waiter loses its place. It is still told, because a server behind a proxy may not see a subscriber that exists.
-      tell(channel, 'try')
+      tell(inbox, 'try')
       redis.call('ZREM', queue, entry)
-    elseif mark == '*' then
-      -- A caller that gathers several resources (wait.lua) is woken by the published release.
+    elseif gathers then
       redis.call('ZREM', queue, entry)
       reserve(lock, value)
       return false
-    elseif slot and slot >= tonumber(string.match(client, '^%d+')) then
+    elseif slot and slot >= tonumber(string.match(waiter, '%d+')) then
       -- This waiter's semaphore has fewer permits.
       passed = passed + 1
-    elseif not (listening or slot) or ((unqueued or 0) > 0 and last_token % 2 == 1) then
-      -- Readers, callers that want several resources and clients of version 0.1 aren't in the queue, but listen on the
-      -- lock's own channel. While there are any, they go first at every second release.
-      tell(channel, listening and 'later' or 'try')
+    elseif is_turn_of_unqueued or not (can_count or slot) then
+      tell(inbox, can_count and 'later' or 'try')
       return false
     else
-      local token = (listening or 0) > 0 and grant_to and grant_to(value, ttl_ms)
+      local token = can_count and grant_to and grant_to(value, ttl_ms)
       local grant = string.format('%s %s %.0f', value, token or '0', waited_ms)
       redis.call('ZREM', queue, entry)
       -- If this user may not call PUBSUB, only the message shows whether the waiter is still there.
-      if tell(channel, slot and grant .. ' ' .. slot or token and grant or 'try') > 0 or listening then
+      if tell(inbox, slot and grant .. ' ' .. slot or token and grant or 'try') > 0 or can_count then
         if not token then
           reserve(lock, value)
         end

@@ -1,14 +1,14 @@
 -- Operations on a lock that a value already holds (spec: holds, lengthen).
 --- @include "holder"
 
--- Returns whether the value holds the lock, or an error answer if the key isn't a lock. The redlock package stores a value
--- without a token.
+-- Returns whether the value holds the lock, followed by a `broken` answer if the key isn't a lock. The redlock package stores
+-- a value without a token.
 local function holds(lock, value) -- tidelock: ignore unused-local
   local holder = redis.pcall('GET', lock)
   if type(holder) ~= 'table' then
     return holder == value or token_of(holder, value) ~= nil
   elseif not is_shared(lock) then
-    return 'broken ' .. holder.err
+    return false, 'broken ' .. holder.err
   end
   return (tonumber(redis.call('ZSCORE', lock, value)) or 0) > now_ms()
 end

@@ -1,6 +1,9 @@
 -- How a lock is stored: an exclusive one as the string `value|token`, and a shared one as a sorted set of values, scored
--- by their deadlines.
+-- by their deadlines. The token 0 marks a reservation, which keeps others out until a waiter has asked for the lock.
 --- @include "clock"
+
+-- The member of a shared lock that stands for a waiting writer (want.lua). It holds nothing.
+local WAITING_WRITER = '!' -- tidelock: ignore unused-local
 
 -- Returns the token if `holder` is an exclusive lock of this value.
 local function token_of(holder, value) -- tidelock: ignore unused-local
@@ -9,10 +12,10 @@ local function token_of(holder, value) -- tidelock: ignore unused-local
   end
 end
 
--- Returns the word that names a holder in a `held` answer. A string without a label may be the user's own data.
-local function named(stored) -- tidelock: ignore unused-local
+-- Returns the field that names a holder in a `held` answer. A string without a label may be the user's own data.
+local function holder_field(stored) -- tidelock: ignore unused-local
   local value = string.match(stored or '', '^(%S+@%S*)|%d+$')
-  return value and ' =' .. value or ''
+  return value and ' holder=' .. value or ''
 end
 
 -- Under a plain name, a sorted set is the user's own data.

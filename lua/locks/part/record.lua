@@ -11,14 +11,15 @@ local record, sign, idle_ms = KEYS[1], ARGV[3], ARGV[5] -- tidelock: ignore unus
 local kept = redis.call('HMGET', record, 'high', 'until', 'floor', 'since', 'grace', 'begun', 'checked:' .. ARGV[4])
 local high, until_ms, floor = tonumber(kept[1]), tonumber(kept[2]), tonumber(kept[3]) or 0 -- tidelock: ignore unused-local
 local high_before, has_joined, is_checked = high, high ~= nil, false -- tidelock: ignore unused-local
-if ARGV[4] == '0' then
+local since, grace_ms, begun, last_check, skips_grace = kept[4], kept[5], kept[6], kept[7], ARGV[4] == '0'
+if skips_grace then
   -- Without a floor, `high` may be the 0 with which admit.lua starts a grace period.
   is_checked, until_ms = has_joined and floor > 0, nil
 else
   -- Only a check with the same policy counts, and only until another client changes the last grace period.
-  is_checked = kept[4] and kept[5] and kept[7] == kept[4] .. ' ' .. kept[5]
+  is_checked = since and grace_ms and last_check == since .. ' ' .. grace_ms
   -- Any client can write `high`, so it doesn't show that the server has joined a quorum.
-  if high and not kept[6] and not until_ms and string.sub(ARGV[4], -7) == ':quorum' then
+  if high and not begun and not until_ms and string.sub(ARGV[4], -7) == ':quorum' then
     has_joined, is_checked = false, is_checked and redis.call('HGET', record, 'mark')
   end
 end

@@ -14,6 +14,7 @@ import { keysOf, type ResourceKeys, SlotRecordKeys } from '../redlock/core/key.t
 import {
   type Claim,
   lockKeyOnlyExtendRequest,
+  lockKeyOnlyReleaseRequest,
   type Request,
   releaseRequest,
 } from '../redlock/core/request.ts';
@@ -270,7 +271,7 @@ export class PlainQuorum {
     const { value, token } = parseLockValue(stored);
     const claim = this.#claimOf(resources, value);
     const request =
-      token === undefined ? lockKeyOnlyExtendRequest(claim, 0) : releaseRequest(claim, 'waiters', ttlMs, 1);
+      token === undefined ? lockKeyOnlyReleaseRequest(claim) : releaseRequest(claim, 'waiters', ttlMs, 1);
     return releaseClaim(context, {
       request,
       ttlMs,
@@ -297,7 +298,7 @@ export class PlainQuorum {
   /** Returns a request that goes to the servers of these resources, and changes nothing. */
   #createHarmlessRequest(resources: readonly string[]): Request {
     const value = this.locks.context.settings.world.randomName(16);
-    return lockKeyOnlyExtendRequest(this.#claimOf(resources, value), 0);
+    return lockKeyOnlyReleaseRequest(this.#claimOf(resources, value));
   }
 
   #claimOf(resources: readonly string[], value: string): Claim {

@@ -23,13 +23,13 @@ interface Layout {
 
 const LAYOUTS: Readonly<Record<string, Layout>> = {
   acquire: { sizes: [5, 4], value: 1, ttl: 2, token: 3 },
-  share: { sizes: [5, 5], value: 1, ttl: 2, token: 4 },
-  wait: { sizes: [5, 7], value: 1, ttl: 2, token: 3, replaced: 6 },
-  adopt: { sizes: [5, 6], value: 1, ttl: 2, replaced: 3 },
+  share: { sizes: [5, 5], value: 1, ttl: 2, token: 3 },
+  wait: { sizes: [5, 8], value: 1, ttl: 2, token: 3, replaced: 6 },
+  adopt: { sizes: [5, 7], value: 1, ttl: 2, replaced: 3 },
   join: { sizes: [5, 4], value: 1, ttl: 2, token: 3 },
   raise: { sizes: [5, 3], value: 1, token: 2 },
   extend: { sizes: [5, 7], value: 1, ttl: 2, token: 3 },
-  touch: { sizes: [2, 2], value: 0, ttl: 1 },
+  touch: { sizes: [2, 3], value: 0, ttl: 1 },
   release: { sizes: [7, 4], value: 1 },
   unlock: { sizes: [3, 1], value: 0 },
 };
@@ -52,7 +52,8 @@ export function decodeRequests(script: string, all: readonly string[]): readonly
     return {
       value: args[layout.value] ?? '',
       ttlMs: Number(args[layout.ttl ?? -1] ?? 0),
-      token: Number(args[layout.token ?? -1] ?? 0),
+      // A new reader only sends a hint.
+      token: script === 'share' && args[4] !== 'copy' ? 0 : Number(args[layout.token ?? -1] ?? 0),
       replaced: args[layout.replaced ?? -1],
       args,
     };
@@ -82,4 +83,9 @@ export function decodeAnswers(
     const line = String(reply) === String(requests.length) ? String(token) : (lines[index] ?? '');
     return /^\d+$/.test(line) ? ['granted', line] : line.split(' ');
   });
+}
+
+/** Returns the fields `name=value` among a reply's words or a check's arguments. */
+export function decodeFields(words: readonly string[] = []): Readonly<Record<string, string | undefined>> {
+  return Object.fromEntries(words.map((word) => /^(\w+)=(.*)/s.exec(word)?.slice(1) ?? []));
 }

@@ -200,7 +200,7 @@ export class ClientMonitor {
     if (claim.lock === undefined || !(isCopy || script === 'extend')) return;
     if (
       script === 'extend' &&
-      args[6] !== '-' &&
+      args[6] !== 'no' &&
       (isReleased(claim, claim.lock) || !this.#isPromised(claim, 0))
     )
       report('insists on a lock that it no longer holds');

@@ -2,6 +2,7 @@
  * Monitors how a client starts a quorum, and lets a server rejoin one. Each `admit` request must follow from replies to
  * `inspect` that the client has received, in the order that core/recovery-plan.ts explains.
  */
+import { decodeFields } from './call.ts';
 import { type Rules, tokenAt } from './rules.ts';
 
 /** One read of all servers. */
@@ -32,9 +33,10 @@ export class RecoveryMonitor {
       this.#reads.set(name, { known: new Set(this.#known), answers: [] });
     const read = script === 'inspect' ? this.#reads.get(name) : undefined;
     return (reply) => {
-      for (const [word, first, second] of reply.split('\n').map((line) => line.split(' '))) {
-        if (word === 'unrecovered') this.#known.add(`${server} unrecovered ${first}`);
-        if (word === 'amnesiac') this.#known.add(`${server} ${second}`);
+      for (const words of reply.split('\n').map((line) => line.split(' '))) {
+        if (words[0] === 'unrecovered')
+          this.#known.add(`${server} unrecovered ${decodeFields(words).until_ms}`);
+        if (words[0] === 'amnesiac') this.#known.add(`${server} ${decodeFields(words).mark}`);
       }
       if (read !== undefined) read.answers[server] = reply.split(' ');
     };
@@ -50,10 +52,10 @@ export class RecoveryMonitor {
   /** The read must begin after the grace period, and overlap every quorum or cover a quorum that has waited. */
   #mayRecover({ known, answers }: Read, server: number, counter: number, untilMs: string): boolean {
     const { servers, votes } = this.#rules;
-    const highsOf = (kind: string, at: number) =>
-      answers.flatMap((words) => (words?.[0] === kind ? [Number(words[at])] : []));
+    const highsOf = (kind: string) =>
+      answers.flatMap((words) => (words?.[0] === kind ? [Number(decodeFields(words).high)] : []));
     const covered = (highs: readonly number[]) => highs.filter((high) => high <= counter).length;
-    const [voting, waited] = [highsOf('voting', 1), highsOf('unrecovered', 2)];
+    const [voting, waited] = [highsOf('voting'), highsOf('unrecovered')];
     return (
       known.has(`${server} unrecovered ${untilMs}`) &&
       counter >= tokenAt(Number(untilMs)) &&
@@ -64,20 +66,23 @@ export class RecoveryMonitor {
   /** Every server must still have the mark that the client knew before the read. */
   #isNew({ known, answers }: Read, counter: number, marks: string): boolean {
     const unchanged = answers.filter(
-      (words, server) => words?.[0] === 'amnesiac' && known.has(`${server} ${words[2]}`),
+      (words, server) => words?.[0] === 'amnesiac' && known.has(`${server} ${decodeFields(words).mark}`),
     );
     return (
       unchanged.length === this.#rules.servers &&
-      marks === unchanged.map((words) => words?.[2]).join(' ') &&
-      counter === tokenAt(Math.max(...unchanged.map((words) => Number(words?.[1]))))
+      marks === unchanged.map((words) => decodeFields(words).mark).join(' ') &&
+      counter === tokenAt(Math.max(...unchanged.map((words) => Number(decodeFields(words).now_ms))))
     );
   }
 }
 
 /** Whether another server was started together with this one's mark. */
 function wasMissed({ answers }: Read, server: number, counter: number): boolean {
-  const mark = answers[server]?.[2] ?? '';
+  const mark = decodeFields(answers[server]).mark ?? '';
   return answers.some(
-    (words) => words?.[0] === 'voting' && words.includes(mark) && counter >= Number(words[1]),
+    (words) =>
+      words?.[0] === 'voting' &&
+      decodeFields(words).marks?.split(',').includes(mark) === true &&
+      counter >= Number(decodeFields(words).high),
   );
 }

@@ -132,7 +132,7 @@ export const AUDITED_MUTANTS: readonly AuditedMutant[] = [
   },
   {
     name: 'no pause on the master that a holder has left',
-    subject: { scripts: editScripts(['now_ms() + ARGV[3]', '0', 'retire']) },
+    subject: { scripts: editScripts(['now_ms() + pause_ms', '0', 'retire']) },
     scenario: scenarioOf('replica, a holder follows Sentinel', 'quick'),
     breaks: 'one holder',
   },
@@ -161,7 +161,7 @@ export const AUDITED_MUTANTS: readonly AuditedMutant[] = [
     subject: {
       scripts: editScripts(
         ['math.max(record.high_token or 0, token_at(server.now))', 'record.high_token or 0'],
-        ['math.max(high or 0, reach, now_ms())', 'high'],
+        ['math.max(high or 0, least_high, now_ms())', 'high'],
       ),
     },
     scenario: scenarioOf('one server, tokens', 'small'),

@@ -1,6 +1,7 @@
 /** The specification of the lock scripts, part 2 of 4: how a lock is granted, extended, reclaimed and released. */
 import { enqueue, handOver, isUnheard, leave, publish } from './queue.ts';
 import {
+  answer,
   counterOf,
   graceEndOf,
   isChecked,
@@ -80,21 +81,27 @@ function objection(
     (tokenOf(resource, value) ?? tokenOf(resource, replaced)) === undefined;
   const taken = resources.filter(isOthers);
   const heldMs = taken.map(({ lock }) => leftMs(server, lock));
-  if (heldMs.length > 0) return ['held', Math.max(...heldMs), counter, ...firstWriterOf(taken)];
+  if (heldMs.length > 0)
+    return answer('held', { left_ms: Math.max(...heldMs), counter, holder: firstWriterOf(taken) });
   const readers = resources.flatMap((resource) => readersOf(server, resource).slice(0, 1));
   const [reader, deadlineMs = 0] = readers.sort(([, aMs], [, bMs]) => bMs - aMs)[0] ?? [];
   if (reader === undefined) return undefined;
-  return ['held', deadlineMs - server.nowMs, counter, 'readers', ...named(reader)];
+  return answer('held', {
+    left_ms: deadlineMs - server.nowMs,
+    counter,
+    by: 'readers',
+    holder: named(reader),
+  });
 }
 
 /** A refusal names a holder whose value has a label. */
-function named(value: string): Reply {
-  return value.includes('@') ? [`=${value}`] : [];
+function named(value: string): string | undefined {
+  return value.includes('@') ? value : undefined;
 }
 
-function firstWriterOf(resources: readonly Resource[]): Reply {
+function firstWriterOf(resources: readonly Resource[]): string | undefined {
   const [lock] = resources.flatMap(({ lock }) => (lock?.kind === 'exclusive' ? lock : []));
-  return lock?.token === undefined ? [] : named(lock.value);
+  return lock?.token === undefined ? undefined : named(lock.value);
 }
 
 /**
@@ -142,13 +149,12 @@ export function share(server: Server, claim: Claim, isCopy: boolean): Reply {
       : [],
   );
   if (writers.length + waiting.length > 0)
-    return [
-      'held',
-      Math.max(...writers, ...waiting) - server.nowMs,
+    return answer('held', {
+      left_ms: Math.max(...writers, ...waiting) - server.nowMs,
       counter,
-      ...waiting.slice(0, 1).map(() => 'waiting-writer'),
-      ...firstWriterOf(resources),
-    ];
+      by: waiting.length > 0 && 'waiting-writer',
+      holder: firstWriterOf(resources),
+    });
   const token = isCopy ? claim.token : counter + 1;
   for (const resource of resources) {
     resource.lock ??= { kind: 'shared', deadlines: new Map(), expiresAtMs: 0 };
@@ -187,7 +193,11 @@ export function wait(server: Server, claim: Claim, client: string, ticket: numbe
   enqueue(server, resource, { client, ticket, value: claim.value, ttlMs: claim.ttlMs });
   // Holders whose values have no label don't hand their locks over.
   const isUnqueued = resource.lock?.kind === 'exclusive' && !resource.lock.value.includes('@');
-  return [...reply, ...(isUnqueued ? ['unqueued'] : []), ...(isUnheard(server, client) ? ['unheard'] : [])];
+  return [
+    ...reply,
+    ...(isUnqueued ? ['hands_over=no'] : []),
+    ...(isUnheard(server, client) ? ['subscribed=no'] : []),
+  ];
 }
 
 /** Like `acquire`, but a refused caller reserves its resources in order, and queues for the first that is taken. */
@@ -263,10 +273,12 @@ export function extend(server: Server, claim: Extension): Reply {
   }
   const rivals = missing.map((resource) => rivalOf(resource, claim));
   const isContested = rivals.includes('possible');
-  if (rivals.includes('certain') || (isContested && untilMs <= server.nowMs)) return ['lost', untilMs];
-  if (isContested && insistsOn !== untilMs) return ['contested', untilMs, server.record.why ?? '-'];
+  if (rivals.includes('certain') || (isContested && untilMs <= server.nowMs))
+    return answer('lost', { until_ms: untilMs });
+  if (isContested && insistsOn !== untilMs)
+    return answer('contested', { until_ms: untilMs, why: server.record.why ?? 'unknown' });
   for (const resource of resources) confirm(server, resource, claim, untilMs);
-  return ['extended', untilMs];
+  return answer('extended', { until_ms: untilMs });
 }
 
 /**
@@ -383,10 +395,20 @@ export function peek(server: Server, { resources }: Claim): Reply {
   if (lock?.kind === 'exclusive')
     return lock.token === 0
       ? ['free']
-      : ['holder', lock.token === undefined ? '-' : lock.value, lock.token ?? 0, leftMs(server, lock), 0];
+      : answer('holder', {
+          value: lock.token === undefined ? '-' : lock.value,
+          token: lock.token ?? 0,
+          left_ms: leftMs(server, lock),
+          readers: 0,
+        });
   const readers = readersOf(server, resource);
   const [value, deadlineMs = 0] = readers[0] ?? [];
   if (value !== undefined)
-    return ['holder', value, counter?.token ?? 0, deadlineMs - server.nowMs, readers.length];
+    return answer('holder', {
+      value,
+      token: counter?.token ?? 0,
+      left_ms: deadlineMs - server.nowMs,
+      readers: readers.length,
+    });
   return (graceEndOf(server) ?? 0) > server.nowMs ? (refusal(server) as Reply) : ['free'];
 }

@@ -96,13 +96,13 @@ export function handOver(server: Server, resource: Resource, terms: HandOverTerm
 /** Lists a semaphore's permits. Only a client that names itself gets their remaining times, and hears of older clients. */
 export function scan({ nowMs }: Server, permits: readonly Resource[], client: string | undefined): Reply {
   const locks = permits.map(({ lock }) => (lock?.kind === 'exclusive' ? lock : undefined));
-  if (client === undefined) return ['permits', 'current', ...locks.map((lock) => (lock ? -1 : 0))];
+  if (client === undefined) return ['permits', 'clients=current', ...locks.map((lock) => (lock ? -1 : 0))];
   const hasOlder =
     locks.some((lock) => lock && !lock.value.split('-')[1]?.startsWith('p')) ||
     permits[0]?.queue?.waiters.some((waiter) => !waiter.client.startsWith('+'));
   const nameIn = (value: string) => (value.startsWith(client) ? `=${value.split('@')[0]}` : '');
   const words = locks.map((lock) => (lock ? Math.max(1, lock.expiresAtMs - nowMs) + nameIn(lock.value) : 0));
-  return ['permits', hasOlder ? 'older' : 'current', ...words];
+  return ['permits', hasOlder ? 'clients=older' : 'clients=current', ...words];
 }
 
 /** Takes or renews a place in the queues of a fair lock. The ticket 0 asks for a new one, and a negative one leaves. */
@@ -119,7 +119,7 @@ export function line(
       resource.line?.places.delete(client);
       if (given === -2 && resource.line?.places.size) publish(server, resource, 'line', client);
     }
-    return ['place', 0, 0];
+    return ['left'];
   }
   const lines = resources.map((resource) => {
     const places = new Map(
@@ -140,7 +140,7 @@ export function line(
       ([other, place]) => place.ticket < ticket || (place.ticket === ticket && other < client),
     ),
   );
-  return ['place', Math.max(...ahead.map(({ length }) => length)), ticket];
+  return ['place', `ahead=${Math.max(...ahead.map(({ length }) => length))}`, `ticket=${ticket}`];
 }
 
 /** Reads whether a job is due, or stores its next due time. A call may be a quarter of a period early or late. */

@@ -1,5 +1,5 @@
 /** The specification of the lock scripts, part 3 of 4: how a grace period begins and ends. */
-import { membershipOf, policyFieldOf, type Reply, type Server, witnessNameOf } from './state.ts';
+import { answer, membershipOf, policyFieldOf, type Reply, type Server, witnessNameOf } from './state.ts';
 
 /** A server is assumed to be reachable within this time of its start. */
 const MAX_START_MS = 900_000;
@@ -245,7 +245,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
     protectTokens(server, now, true);
     if (isUnused)
       Object.assign(record, { since: sinceNoticed(server, now, knowledge), mark: record.mark ?? '-' });
-    return ['checked', remember(server, now, false), '-', '-', 0, 0, '-', '-', '-', '-', '-', '-'];
+    return answer('checked', { signs: remember(server, now, false) });
   }
   const maySkipGrace =
     client.restart === 'record' && (Boolean(record.synced) || (now.needsWitness && now.seen?.hasAof));
@@ -253,7 +253,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
     facts === undefined
       ? !host.offers.info || maySkipGrace
       : host.offers.info && facts.syncedId && !now.isSynced;
-  if (needsFacts) return ['needs-facts', '-', host.offers.info ? host.id : '-', record.since ?? '-'];
+  if (needsFacts) return answer('needs-facts', { id: host.offers.info && host.id, since: record.since });
 
   // Only a client that looks for restarts can vouch for the record's date to another.
   const wasNeverChecked = !record.term && now.witness === undefined && !record.why;
@@ -280,7 +280,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
     !isEnded && (why !== undefined || wasWaiting) && sinceMs + graceMs > Math.max(nowMs, record.until ?? 0);
   if (isSweep && !isLengthened && change === 'none') {
     server.record = stored;
-    return ['checked', '-', '-', '-', 0, 0, '-', '-', '-', '-', '-', '-'];
+    return ['checked'];
   }
   const knowsTerm = knowledge.nodes.some(
     ({ node, id, secondId }) => node === now.node && `${id}/${secondId}` === now.term,
@@ -333,22 +333,20 @@ export function check(server: Server, knowledge: Knowledge): Reply {
   // The specification's hosts don't count their replicas. checklist.slow.test.ts covers those traits on real servers.
   const traits = now.seen === undefined ? 'no-info' : !now.seen.hasAof && 'no-aof';
   const leftMs = Math.max(0, (record.until ?? 0) - nowMs);
-  const hasBegun = Number(leftMs > 0 && (change !== 'none' || !wasWaiting));
-  const epoch = host.cluster?.epoch ?? '-';
-  return [
-    'checked',
+  const hasBegun = leftMs > 0 && (change !== 'none' || !wasWaiting);
+  return answer('checked', {
     signs,
-    now.id || '-',
-    sinceMs,
-    hasBegun,
-    leftMs,
-    `${now.node}:${now.term}`,
-    policy ?? '-',
-    epoch,
-    reason?.name ?? '-',
-    otherSetup ?? '-',
-    (knowledge.isFirstCheck && traits) || '-',
-  ];
+    id: now.id,
+    since: sinceMs,
+    grace_left_ms: leftMs > 0 && leftMs,
+    grace: hasBegun && 'begun',
+    reason: reason?.name,
+    node_term: `${now.node}:${now.term}`,
+    epoch: host.cluster?.epoch,
+    other_setup: otherSetup,
+    eviction_policy: policy,
+    traits: knowledge.isFirstCheck && traits,
+  });
 }
 
 /** Returns a different setup that has been used since this client began. A new client makes the others check again. */
@@ -404,11 +402,14 @@ export function inspect(server: Server, name: string): Reply {
   if (high === undefined || membership === 'outside') {
     if (!record.mark?.startsWith(`${runId}|`))
       record.mark = `${runId}|${Math.floor(nowMs / 1_000)}.${(nowMs % 1_000) * 1_000}|${name}`;
-    return ['amnesiac', nowMs, record.mark];
+    return answer('amnesiac', { now_ms: nowMs, mark: record.mark });
   }
-  if (membership === 'unproven' || (runId && run && run !== runId)) return ['quarantined', 0, high];
-  if (until === undefined) return ['voting', high, ...(begun?.split(' ') ?? [])];
-  return until > nowMs ? ['quarantined', until - nowMs, high] : ['unrecovered', until, high];
+  if (membership === 'unproven' || (runId && run && run !== runId))
+    return answer('quarantined', { left_ms: 0, high });
+  if (until === undefined) return answer('voting', { high, marks: begun?.replaceAll(' ', ',') });
+  return until > nowMs
+    ? answer('quarantined', { left_ms: until - nowMs, high })
+    : answer('unrecovered', { until_ms: until, high });
 }
 
 export type Admission =
@@ -455,6 +456,6 @@ export function admit(server: Server, admission: Admission): Reply {
 export function identify({ record, nowMs }: Server, name: string, list: string): Reply {
   const { identity = name, asker = '-', quorum = '-', since = 0 } = record;
   if (since > nowMs) return ['paused'];
-  Object.assign(record, { identity, asker: name, quorum: list === '-' ? quorum : list });
-  return ['identity', identity, nowMs, asker, quorum];
+  Object.assign(record, { identity, asker: name, quorum: list === 'none' ? quorum : list });
+  return answer('identified', { identity, now_ms: nowMs, previous_request: asker, list: quorum });
 }

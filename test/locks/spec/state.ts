@@ -198,8 +198,20 @@ export function refusal(server: Server): Reply | undefined {
   if (!isChecked(server)) return ['unchecked'];
   if (server.client.restart !== 'nothing' && membershipOf(server) === 'outside') return ['amnesiac'];
   if (untilMs === undefined) return undefined;
-  if (untilMs <= nowMs) return ['unrecovered', untilMs];
-  return ['quarantined', untilMs - nowMs, record.why ?? (record.high === 0 ? 'emptied' : 'restarted')];
+  if (untilMs <= nowMs) return answer('unrecovered', { until_ms: untilMs });
+  const why = record.why ?? (record.high === 0 ? 'emptied' : 'restarted');
+  return answer('quarantined', { left_ms: untilMs - nowMs, why });
+}
+
+/** Returns a keyword, followed by each field that has a value, as `name=value`. */
+export function answer(
+  keyword: string,
+  fields: Readonly<Record<string, string | number | false | undefined>>,
+): Reply {
+  const given = Object.entries(fields).filter(
+    ([, value]) => value !== undefined && value !== false && value !== '',
+  );
+  return [keyword, ...given.map((field) => field.join('='))];
 }
 
 /** Returns the largest token that a resource may have had. */

@@ -2,20 +2,21 @@
  * Puts the scripts' requests and replies into words. Each script's header comment documents its format. A script or a
  * reply without a translation here is shown as it is.
  */
+import { decodeFields } from '../invariant/call.ts';
 import { type Entry, fieldOf, type ScriptCall } from '../model/machine/server.ts';
 import { formatSeconds, NAMES } from './names.ts';
 
 /** Each takes the lock's name, and the arguments of the request from its value on. */
 const REQUESTS: Readonly<Record<string, (name: string, args: readonly string[]) => string>> = {
   acquire: (name, [value, ttlMs]) => `lock ${name} for ${value}, for ${formatSeconds(ttlMs)}`,
-  wait: (name, [value, ttlMs]) =>
-    ttlMs === '0' ? `leave the queue of ${name}` : `lock ${name} for ${value}, or else join its queue`,
+  wait: (name, [value, , , , , , action]) =>
+    action === 'leave' ? `leave the queue of ${name}` : `lock ${name} for ${value}, or else join its queue`,
   join: (name, [value, , token]) => `copy the lock of ${value} on ${name}, with token ${token}`,
   raise: (name, [, token]) => `raise the token of ${name} to ${token}`,
   extend: (name, [value, ttlMs, , , action, insistsOn]) =>
     action === 'extend'
       ? `extend the lock of ${value} on ${name} to ${formatSeconds(ttlMs)}`
-      : `${insistsOn === '-' ? 'confirm or reclaim' : 'insist on'} the lock of ${value} on ${name}`,
+      : `${insistsOn === 'no' ? 'confirm or reclaim' : 'insist on'} the lock of ${value} on ${name}`,
   unlock: (name, [value]) => `release ${name}, if ${value} holds it`,
   release: (name, [value]) => `release ${name}, if ${value} holds it; otherwise leave a tombstone`,
   check: () => 'may you have lost locks?',
@@ -30,21 +31,24 @@ const ADMISSIONS: Readonly<Record<string, string>> = {
   recover: 'end your grace period, and raise your token counter',
 };
 
-/** By the reply's first word. Each takes the other words. */
-const REPLIES: Readonly<Record<string, (words: readonly string[]) => string>> = {
+type Fields = ReturnType<typeof decodeFields>;
+
+/** By the reply's first word. Each takes its named fields, and the other words. */
+const REPLIES: Readonly<Record<string, (fields: Fields, words: readonly string[]) => string>> = {
   unchecked: () => 'you must check me first',
   'needs-facts': () => 'look up my settings, and ask again',
-  held: ([ttlMs]) => `refused: someone else holds it for ${formatSeconds(ttlMs)} more`,
-  quarantined: ([leftMs]) => `no: my grace period lasts ${formatSeconds(leftMs)} more`,
+  held: ({ left_ms: ttlMs }) => `refused: someone else holds it for ${formatSeconds(ttlMs)} more`,
+  quarantined: ({ left_ms: leftMs }) => `no: my grace period lasts ${formatSeconds(leftMs)} more`,
   unrecovered: () => "not yet: my grace period is over, but my token counter hasn't been raised",
   amnesiac: () => "no: I haven't joined the quorum",
-  voting: ([high]) => `yes, and my largest token is ${high}`,
-  extended: ([untilMs]) => `you hold it${untilMs === undefined ? '' : ', and I am in a grace period'}`,
+  voting: ({ high }) => `yes, and my largest token is ${high}`,
+  extended: ({ until_ms: untilMs }) =>
+    `you hold it${untilMs === undefined ? '' : ', and I am in a grace period'}`,
   lost: () => "you don't hold it",
   contested: () => 'contested: I have granted a larger token',
   again: () => "it doesn't",
   admitted: () => 'done',
-  released: ([count]) =>
+  released: (_, [count]) =>
     count === undefined
       ? 'refused: that attempt has been released'
       : count === '0'
@@ -92,7 +96,7 @@ export function describeReply(
 ): string {
   const [word = '', ...words] = String(reply).split(' ');
   if (word === 'checked') return describeCheck(call, words, record);
-  if (!/^\d+$/.test(word)) return REPLIES[word]?.(words) ?? String(reply);
+  if (!/^\d+$/.test(word)) return REPLIES[word]?.(decodeFields(words), words) ?? String(reply);
   if (script === 'unlock' || script === 'release') return 'released';
   if (script === 'extend') return 'you hold it';
   // A number instead of a string means that each request got the token that it proposed.
@@ -100,10 +104,14 @@ export function describeReply(
 }
 
 function describeCheck({ args }: ScriptCall, words: readonly string[], record: Entry | undefined): string {
-  const [, id = '', , , leftMs, , , , reason = '-'] = words;
+  const { id = '', grace_left_ms: leftMs, reason } = decodeFields(words);
   const left = `my grace period lasts ${formatSeconds(leftMs)} more`;
-  if (reason === '-') return Number(leftMs) > 0 ? `nothing new, but ${left}` : 'no';
-  const evidence = EVIDENCE[reason]?.({ id, lastId: args[5] ?? '', field: (name) => fieldOf(record, name) });
+  if (reason === undefined) return Number(leftMs) > 0 ? `nothing new, but ${left}` : 'no';
+  const evidence = EVIDENCE[reason]?.({
+    id,
+    lastId: decodeFields(args).last_id ?? '',
+    field: (name) => fieldOf(record, name),
+  });
   return `yes (${reason}: ${evidence}); ${Number(leftMs) > 0 ? left : 'my grace period is over'}`;
 }
 

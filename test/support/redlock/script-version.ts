@@ -51,9 +51,16 @@ export function serverOf(version: Version, raw: RawServer): ScriptServer {
       const reply = untag(
         await raw.eval(scripts[name].source, currentKeys, [...KEY_LAYOUT_ARGS, ...currentArgs, TAG]),
       );
+      if (reply === 'left') return 'place 0 0';
+      if (typeof reply === 'string' && name !== 'release' && reply.includes('=')) return toFrozenReply(reply);
       return name === 'join' || name === 'raise' ? String(reply).replace(/^\d+$/, 'granted $&') : reply;
     },
   };
+}
+
+/** The frozen scripts give the same fields in the same order, but without names. */
+function toFrozenReply(reply: string): string {
+  return reply.replace(/ marks=\S*/, (marks) => marks.replaceAll(',', ' ')).replace(/ \w+=/g, ' ');
 }
 
 /**
@@ -65,17 +72,31 @@ async function toCurrentArguments(
   keys: readonly string[],
   args: ScriptArguments,
 ): Promise<[readonly string[], ScriptArguments]> {
-  if (name === 'acquire' || name === 'share') return [[...RECORD_KEYS, ...keys.slice(1)], args];
+  if (name === 'acquire') return [[...RECORD_KEYS, ...keys.slice(1)], args];
+  if (name === 'share') {
+    const [hint = 0, token = 0] = args.slice(-2);
+    return [
+      [...RECORD_KEYS, ...keys.slice(1)],
+      [...args.slice(0, -2), ...(token === 0 ? [hint, 'acquire'] : [token, 'copy'])],
+    ];
+  }
   if (name === 'join' || name === 'raise')
     return [
       [...RECORD_KEYS, ...keys.slice(1)],
       ['record', 3_600_000, ...args],
     ];
   if (name === 'inspect' || name === 'admit') return [keys, args];
+  if (name === 'queue') {
+    const [ticket = 0, lifeMs = 0] = args.slice(-2);
+    return [
+      ['lock:record', ...keys],
+      [...args.slice(0, -2), ticket || 'new', lifeMs, ticket === -1 ? 'leave' : 'stay'],
+    ];
+  }
   if (name === 'want')
     return [
       ['lock:record', ...keys],
-      ['PUBLISH', ...args, 'message'],
+      ['PUBLISH', ...args, 'message', args.at(-1) === 0 ? 'unmark' : 'mark'],
     ];
   if (name !== 'extend' && name !== 'release') return [['lock:record', ...keys], args];
   const [lock = '', tombstone = `${lock}:gone`] = keys;
@@ -84,8 +105,8 @@ async function toCurrentArguments(
   if (name === 'release')
     return [
       [...own, lock.replace('lock:', 'lock:wait:')],
-      [...head, ...args.slice(0, -1), 1, 0],
+      [...head, ...args.slice(0, -1), 'waiters', 0],
     ];
   const mode = (await raw.call('TYPE', lock)) === 'zset' ? 'shared' : 'exclusive';
-  return [own, [...head, ...args, 0, mode, 'extend']];
+  return [own, [...head, ...args, 0, mode, 'extend', 'no']];
 }

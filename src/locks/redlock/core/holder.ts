@@ -15,6 +15,7 @@ import {
   releaseRequest,
   uncontendedReleaseRequest,
 } from './request.ts';
+import { parseContest } from './vote.ts';
 
 export class Holder {
   readonly deadline: Deadline;
@@ -70,8 +71,9 @@ export class Holder {
    */
   #reclaiming(extension: Extension): Request {
     const fallback = (answer: unknown) => {
-      if (!hasKeyword(answer, 'contested') || this.deadline.remainingMs === 0) return undefined;
-      const [, insistsOn = '', why] = answer;
+      const contest = parseContest(answer);
+      if (contest === undefined || this.deadline.remainingMs === 0) return undefined;
+      const { untilMs: insistsOn, why } = contest;
       const mayBeUnchecked = why === 'failback' || why === 'replaced';
       const mayInsist = insistsOn !== extension.insistsOn && (!this.#isOnlyInstance || mayBeUnchecked);
       return mayInsist ? this.#reclaiming({ ...extension, insistsOn }) : undefined;

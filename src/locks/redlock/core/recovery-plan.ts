@@ -23,8 +23,9 @@
  *   if the clock isn't behind (see token-clock.ts).
  */
 import { isError } from '../../../base/error.ts';
-import { textOf, toNumber } from '../../../client/normalise-reply.ts';
+import { textOf } from '../../../client/normalise-reply.ts';
 import { type Quorum, recoveryReadCountOf } from './quorum.ts';
+import { findField, findNumber } from './reply.ts';
 import { tokenFromClock } from './token-clock.ts';
 
 /** The state of an instance's record. */
@@ -161,23 +162,14 @@ export function admitArgsOf(step: RecoveryStep): readonly string[] {
 export function parseRecordState(answer: unknown): RecordState {
   if (isError(answer)) return { kind: 'silent', error: answer.message };
   if (!Array.isArray(answer)) return { kind: 'silent' };
-  const [first, second] = [toNumber(answer[1]), toNumber(answer[2])];
-  switch (textOf(answer[0])) {
-    case 'voting':
-      return Number.isFinite(first)
-        ? { kind: 'voting', high: first, bootstrapMarkers: answer.slice(2).map((mark) => textOf(mark) ?? '') }
-        : { kind: 'silent' };
-    case 'amnesiac':
-      return Number.isFinite(first)
-        ? { kind: 'amnesiac', nowMs: first, marker: textOf(answer[2]) ?? '' }
-        : { kind: 'silent' };
-    case 'quarantined':
-      return { kind: 'quarantined', remainingMs: first, high: second };
-    case 'unrecovered':
-      return Number.isFinite(first + second)
-        ? { kind: 'unrecovered', untilMs: first, high: second }
-        : { kind: 'silent' };
-    default:
-      return { kind: 'silent' };
-  }
+  const high = findNumber(answer, 'high');
+  const [untilMs, nowMs] = [findNumber(answer, 'until_ms'), findNumber(answer, 'now_ms')];
+  const kind = textOf(answer[0]);
+  if (kind === 'voting' && Number.isFinite(high))
+    return { kind, high, bootstrapMarkers: findField(answer, 'marks')?.split(',') ?? [] };
+  if (kind === 'amnesiac' && Number.isFinite(nowMs))
+    return { kind, nowMs, marker: findField(answer, 'mark') ?? '' };
+  if (kind === 'quarantined') return { kind, remainingMs: findNumber(answer, 'left_ms'), high };
+  if (kind === 'unrecovered' && Number.isFinite(untilMs + high)) return { kind, untilMs, high };
+  return { kind: 'silent' };
 }

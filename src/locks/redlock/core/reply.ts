@@ -1,6 +1,6 @@
 /**
- * Parses script replies. A reply has one line per request: either the granted token, or a keyword followed by numbers
- * (`held 500 1795706613003`).
+ * Parses script replies. A reply has one line per request: either the granted token, or a keyword followed by named
+ * fields (`held left_ms=500 counter=1795706613003`). A keyword with a single number, such as `released 1`, doesn't name it.
  *
  * A flat string costs the server half as much time as nested arrays, for which it allocates 16 KiB blocks. In the
  * common case, where every request gets exactly the result that it expected (see `Request.expectedAnswer`), the reply is just
@@ -43,6 +43,11 @@ export function findField(answer: readonly unknown[], name: string): string | un
       return word.slice(name.length + 1);
   }
   return undefined;
+}
+
+/** Returns NaN if the answer lacks the field. */
+export function findNumber(answer: readonly unknown[], name: string): number {
+  return Number(findField(answer, name) || Number.NaN);
 }
 
 function parseAnswer(line: string): ScriptAnswer {

@@ -92,15 +92,15 @@ export function acquireRequest(claim: NewClaim, ttlMs: number, hint: number): Le
 
 /** Requests a read lock. */
 export function readLockRequest(claim: NewClaim, ttlMs: number, hint: number): LeaseRequest {
-  return { ...shareRequest(claim, ttlMs, hint, 0), claim, ttlMs, isAcquisition: true };
+  return { ...shareRequest(claim, ttlMs, hint, 'acquire'), claim, ttlMs, isAcquisition: true };
 }
 
-/** @param token the lock's token if it is being copied, or 0 to get a new one */
-function shareRequest(claim: Claim, ttlMs: number, hint: number, token: number): Request {
+/** @param token the lock's token if it is being copied, and otherwise the highest known counter */
+function shareRequest(claim: Claim, ttlMs: number, token: number, action: 'acquire' | 'copy'): Request {
   return {
     script: 'share',
     keys: scriptKeysOf(claim),
-    args: [...resourceCountAndValue(claim), String(ttlMs), String(hint), String(token)],
+    args: [...resourceCountAndValue(claim), String(ttlMs), String(token), action],
   };
 }
 
@@ -116,29 +116,28 @@ export function writerWaitingRequest(
   return {
     script: 'want',
     keys: resources.map(({ lock }) => lock),
-    args: [String(resources.length), String(ms), message],
+    args: [String(resources.length), String(ms), message, ms > 0 ? 'mark' : 'unmark'],
   };
 }
 
-/**
- * Takes, renews or gives up a waiter's place in the queues of a fair lock.
- * @param ticket the waiter's ticket: 0 to get a new one, -1 to leave after acquiring the lock, -2 to leave without it
- */
+/** A waiter leaves after acquiring the lock. One that gives up also notifies the others. */
+export type QueueAction = 'stay' | 'leave' | 'give-up';
+
+/** Takes, renews or gives up a waiter's place in the queues of a fair lock. Its ticket is 0 until it has got one. */
 export function queueRequest(
   queues: readonly { readonly queueKey: string; readonly livenessKey: string }[],
-  waiter: string,
-  ticket: number,
-  lifeMs: number,
+  action: QueueAction,
+  { waiter, ticket, lifeMs }: { readonly waiter: string; readonly ticket: number; readonly lifeMs: number },
 ): Request {
   return {
     script: 'queue',
     keys: queues.flatMap(({ queueKey, livenessKey }) => [queueKey, livenessKey]),
-    args: [String(queues.length), waiter, String(ticket), String(lifeMs)],
+    args: [String(queues.length), waiter, ticket > 0 ? String(ticket) : 'new', String(lifeMs), action],
   };
 }
 
 export function copyLockRequest(claim: Claim, ttlMs: number, token: number): Request {
-  if (claim.mode === 'shared') return shareRequest(claim, ttlMs, token, token);
+  if (claim.mode === 'shared') return shareRequest(claim, ttlMs, token, 'copy');
   return {
     script: 'join',
     keys: scriptKeysOf(claim),
@@ -165,7 +164,7 @@ export interface Extension {
 }
 
 /** Extends or confirms a lock, and reclaims it during a grace period. */
-export function extendRequest(claim: Claim, { ttlMs, token, action, insistsOn = '-' }: Extension): Request {
+export function extendRequest(claim: Claim, { ttlMs, token, action, insistsOn = 'no' }: Extension): Request {
   const { mode = 'exclusive' } = claim;
   return {
     script: 'extend',
@@ -174,14 +173,18 @@ export function extendRequest(claim: Claim, { ttlMs, token, action, insistsOn = 
   };
 }
 
-/** The TTL that makes touch.lua release a lock. */
-const RELEASE_TTL_MS = 0;
-
-/** Extends a lock, or releases it for `RELEASE_TTL_MS`, without naming any key but the lock's own. */
+/** Extends a lock without naming any key but the lock's own. */
 export function lockKeyOnlyExtendRequest(claim: Claim, ttlMs: number): LeaseRequest {
-  const keys = claim.resources.map(({ lock }) => lock);
-  const args = [claim.value, String(ttlMs)];
-  return { script: 'touch', keys, args, expectedAnswer: keys.length, claim, ttlMs, isAcquisition: false };
+  return { ...touchRequest(claim, ttlMs, 'extend'), claim, ttlMs, isAcquisition: false };
+}
+
+export function lockKeyOnlyReleaseRequest(claim: Claim): Request {
+  return touchRequest(claim, 0, 'release');
+}
+
+function touchRequest({ resources, value }: Claim, ttlMs: number, action: 'extend' | 'release'): Request {
+  const keys = resources.map(({ lock }) => lock);
+  return { script: 'touch', keys, args: [value, String(ttlMs), action], expectedAnswer: keys.length };
 }
 
 /** A client's place in the queue of a lock. */
@@ -200,20 +203,28 @@ export function waitRequest(
   hint: number,
   position: QueuePosition,
 ): LeaseRequest {
-  return { ...queueingRequest(claim, ttlMs, hint, position), claim, ttlMs, isAcquisition: true };
+  return {
+    ...queueingRequest(claim, position, { action: 'acquire', ttlMs, hint }),
+    claim,
+    ttlMs,
+    isAcquisition: true,
+  };
 }
 
 export function leaveQueueRequest(claim: Claim, position: QueuePosition): Request {
-  return queueingRequest(claim, 0, 0, position);
+  return queueingRequest(claim, position, { action: 'leave', ttlMs: 0, hint: 0 });
 }
 
 function queueingRequest(
   claim: Claim,
-  ttlMs: number,
-  hint: number,
   { ticket, client, previousValue }: QueuePosition,
+  {
+    action,
+    ttlMs,
+    hint,
+  }: { readonly action: 'acquire' | 'leave'; readonly ttlMs: number; readonly hint: number },
 ): Request {
-  const terms = [String(ttlMs), String(hint + 1), String(ticket), client, previousValue];
+  const terms = [String(ttlMs), String(hint + 1), String(ticket), client, previousValue, action];
   return {
     script: 'wait',
     keys: [...scriptKeysOf(claim), ...claim.resources.map(queueOf)],
@@ -222,8 +233,9 @@ function queueingRequest(
 }
 
 /** Asks which of a semaphore's permits are free. @param clientId is only given for a caller that may wait, and needs details */
-export function scanRequest(permits: readonly ResourceKeys[], clientId = '-'): Request {
-  return { script: 'scan', keys: [permits[0]!.queue, ...permits.map(({ lock }) => lock)], args: [clientId] };
+export function scanRequest(permits: readonly ResourceKeys[], clientId?: string): Request {
+  const args = clientId === undefined ? ['brief', ''] : ['details', clientId];
+  return { script: 'scan', keys: [permits[0]!.queue, ...permits.map(({ lock }) => lock)], args };
 }
 
 /** The place of a caller that reserves several resources, and the value of its reservations. */
@@ -251,13 +263,17 @@ function positionOf({ ticket, reservation }: Reservation): QueuePosition {
   return { ticket, client: `*${reservation}`, previousValue: reservation };
 }
 
-/**
- * Builds the request that takes over (adopts) a lock that another holder has transferred. A TTL of 0 undoes the
- * takeover.
- */
+interface Adoption {
+  /** `undo` restores the ticket after an adoption that got no quorum. */
+  readonly action: 'adopt' | 'undo';
+  readonly ttlMs: number;
+  readonly tombstoneMs: number;
+}
+
+/** Builds the request that takes over (adopts) a lock that another holder has transferred. */
 export function adoptRequest(
   claim: NewClaim,
-  { ttlMs, tombstoneMs }: { readonly ttlMs: number; readonly tombstoneMs: number },
+  { action, ttlMs, tombstoneMs }: Adoption,
   sender: { readonly value: string; readonly token: number },
 ): LeaseRequest {
   return {
@@ -272,6 +288,7 @@ export function adoptRequest(
       sender.value,
       String(sender.token),
       String(tombstoneMs),
+      action,
     ],
     claim,
     ttlMs,
@@ -295,30 +312,28 @@ export function jobScheduleRequest(key: string, periodMs: number, nextDue = 'rea
  */
 export type ReleaseAudience = 'waiters' | 'nobody' | 'sweep';
 
-const RELEASE_MODES = { nobody: '0', waiters: '1', sweep: '2' } as const;
-
 /**
  * Releases a lock on one instance.
  * @param ttlMs the lock's TTL. A failed release is retried for this long
- * @param revokedMs if the caller isn't the holder, how long the holder may still rely on the lock. It can't reclaim it
+ * @param forcedMs if the caller isn't the holder, how long the holder may still rely on the lock. It can't reclaim it
  * meanwhile, nor before the lock would have expired
  */
 export function releaseRequest(
   claim: Claim,
   audience: ReleaseAudience,
   ttlMs: number,
-  revokedMs = 0,
+  forcedMs = 0,
 ): Request {
   return {
     script: 'release',
     keys: scriptKeysOf(claim, queueOf),
-    args: [String(claim.resources.length), claim.value, RELEASE_MODES[audience], String(revokedMs)],
+    args: [String(claim.resources.length), claim.value, audience, String(forcedMs)],
     expectedAnswer: claim.resources.length,
     cachedUnbatchedCall: undefined,
     retryForMs: ttlMs,
     // The retries leave the tombstone once the migration is over.
     fallback: (answer) =>
-      ttlMs > 0 && isSlotMigrationError(answer) ? lockKeyOnlyExtendRequest(claim, RELEASE_TTL_MS) : undefined,
+      ttlMs > 0 && isSlotMigrationError(answer) ? lockKeyOnlyReleaseRequest(claim) : undefined,
   };
 }
 
@@ -334,7 +349,7 @@ export function uncontendedReleaseRequest(claim: Claim, ttlMs: number): Request 
     retryForMs: ttlMs,
     fallback: (answer) => {
       if (hasKeyword(answer, 'again')) return releaseRequest(claim, 'waiters', ttlMs);
-      return isSlotMigrationError(answer) ? lockKeyOnlyExtendRequest(claim, RELEASE_TTL_MS) : undefined;
+      return isSlotMigrationError(answer) ? lockKeyOnlyReleaseRequest(claim) : undefined;
     },
   };
 }

@@ -2,7 +2,7 @@
 
 import { isError } from '../../../base/error.ts';
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
-import { hasKeyword } from './reply.ts';
+import { findField, findNumber, hasKeyword } from './reply.ts';
 
 /** One server's reply to a request for a lock. */
 export type Vote =
@@ -83,14 +83,13 @@ export function parseVote(answer: unknown): Vote {
   if (!Array.isArray(answer))
     return isError(answer) ? { kind: 'down', cause: answer } : malformedVote(answer);
   const word: unknown = answer[0];
-  const first = toNumber(answer[1]);
   switch (typeof word === 'string' ? word : textOf(word)) {
-    case 'granted':
-      return Number.isSafeInteger(first) && first >= 0
-        ? { kind: 'granted', token: first }
-        : malformedVote(answer);
+    case 'granted': {
+      const token = toNumber(answer[1]);
+      return Number.isSafeInteger(token) && token >= 0 ? { kind: 'granted', token } : malformedVote(answer);
+    }
     case 'held':
-      return parseHeldVote(answer, first);
+      return parseHeldVote(answer);
     case 'released':
       return { kind: 'released' };
     case 'lost':
@@ -99,9 +98,11 @@ export function parseVote(answer: unknown): Vote {
     case 'amnesiac':
       return { kind: 'amnesiac' };
     case 'quarantined':
-      return parseQuarantineVote(answer, first);
-    case 'unrecovered':
-      return first >= 0 ? { kind: 'unrecovered', untilMs: first } : malformedVote(answer);
+      return parseQuarantineVote(answer);
+    case 'unrecovered': {
+      const untilMs = findNumber(answer, 'until_ms');
+      return untilMs >= 0 ? { kind: 'unrecovered', untilMs } : malformedVote(answer);
+    }
     case 'broken':
       return { kind: 'down', cause: new Error(textOf(answer[1]) ?? 'the script could not read its keys') };
     default:
@@ -135,14 +136,27 @@ export function parseHandOver(message: string): HandOver | undefined {
 
 /** Returns the end of the grace period that an answer of extend.lua names, if it names one. */
 export function graceEndIn(answer: unknown): string | undefined {
-  const [word, untilMs] = Array.isArray(answer) ? answer : [];
-  const mayNameGrace = word === 'extended' || word === 'lost' || word === 'contested';
-  return mayNameGrace && untilMs !== '' ? untilMs : undefined;
+  const mayNameGrace =
+    hasKeyword(answer, 'extended') || hasKeyword(answer, 'lost') || hasKeyword(answer, 'contested');
+  return mayNameGrace ? findField(answer, 'until_ms') : undefined;
+}
+
+/** Returns the grace period and its cause, if extend.lua has answered `contested`. */
+export function parseContest(
+  answer: unknown,
+): { readonly untilMs: string; readonly why: string } | undefined {
+  if (!hasKeyword(answer, 'contested')) return undefined;
+  return { untilMs: findField(answer, 'until_ms') ?? '', why: findField(answer, 'why') ?? '' };
 }
 
 /** Returns the value of the holder that a `held` answer names, if it names one. */
 export function holderValueIn(answer: unknown): string | undefined {
-  return hasKeyword(answer, 'held') ? answer.find((word) => word.startsWith('='))?.slice(1) : undefined;
+  return hasKeyword(answer, 'held') ? findField(answer, 'holder') : undefined;
+}
+
+/** Whether wait.lua has queued a waiter, but can't see its subscription. */
+export function isUnsubscribedAnswer(answer: unknown): boolean {
+  return hasKeyword(answer, 'held') && findField(answer, 'subscribed') === 'no';
 }
 
 /** Whether the instance is unreachable or has lost data, neither of which is likely to change in the next moment. */
@@ -150,19 +164,20 @@ export function isUnavailableVote({ kind }: Vote): boolean {
   return kind === 'down' || kind === 'amnesiac' || kind === 'quarantined' || kind === 'unrecovered';
 }
 
-function parseHeldVote(answer: readonly unknown[], pttlMs: number): Vote {
-  const token = toNumber(answer[2]);
+function parseHeldVote(answer: readonly unknown[]): Vote {
+  const [pttlMs, token] = [findNumber(answer, 'left_ms'), findNumber(answer, 'counter')];
   if (!Number.isFinite(pttlMs) || !(token >= 0)) return malformedVote(answer);
-  const by = textOf(answer[3]);
+  const by = findField(answer, 'by');
   if (by === 'readers' || by === 'waiting-writer') return { kind: 'held', pttlMs, token, by };
-  return by === 'unqueued'
+  return findField(answer, 'hands_over') === 'no'
     ? { kind: 'held', pttlMs, token, ignoresQueue: true }
     : { kind: 'held', pttlMs, token };
 }
 
-function parseQuarantineVote(answer: readonly unknown[], leftMs: number): Vote {
+function parseQuarantineVote(answer: readonly unknown[]): Vote {
+  const leftMs = findNumber(answer, 'left_ms');
   if (!(leftMs >= 0)) return malformedVote(answer);
-  const cause = textOf(answer[2]) ?? '';
+  const cause = findField(answer, 'why') ?? '';
   if (cause === 'replaced') return { kind: 'quarantined', leftMs, isTakingOver: true };
   const why = cause === 'failback' ? 'promoted' : cause;
   if (!QUARANTINE_REASONS.includes(why)) return { kind: 'quarantined', leftMs };

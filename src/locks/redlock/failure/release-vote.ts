@@ -1,7 +1,7 @@
 /** Parses the replies of release.lua. */
 import { isError } from '../../../base/error.ts';
 import { textOf } from '../../../client/normalise-reply.ts';
-import { findField, hasKeyword } from '../core/reply.ts';
+import { findField, findNumber, hasKeyword } from '../core/reply.ts';
 
 /** One server's reply to a release, with the server's name in `instance`. */
 export type ReleaseVerdict = { readonly instance: string } & (
@@ -53,8 +53,8 @@ export function parseMissingLock(answer: unknown): MissingLock | undefined {
   const server = findField(answer, 'server');
   if (server === undefined) return undefined;
   return {
-    holderToken: Number(findField(answer, 'holder_token')),
-    counter: Number(findField(answer, 'counter')),
+    holderToken: findNumber(answer, 'holder_token'),
+    counter: findNumber(answer, 'counter'),
     server,
   };
 }

@@ -43,9 +43,9 @@ export class AdoptedKind extends ExclusiveKind {
       ...(slot !== undefined && { value: markPermitValue(value), slot }),
     };
     return {
-      request: adoptRequest(claim, { ttlMs, tombstoneMs }, this.#transferTicket),
+      request: adoptRequest(claim, { action: 'adopt', ttlMs, tombstoneMs }, this.#transferTicket),
       undo: {
-        ...adoptRequest(claim, { ttlMs: 0, tombstoneMs }, this.#transferTicket),
+        ...adoptRequest(claim, { action: 'undo', ttlMs: 0, tombstoneMs }, this.#transferTicket),
         retryForMs: ttlMs,
       },
       // An instance that isn't asked would keep the sender's value until the ticket expires.

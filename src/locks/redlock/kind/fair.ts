@@ -8,11 +8,11 @@
  * tickets concurrently or don't use `fair`. The queues only decide the order; mutual exclusion doesn't depend on them.
  */
 
-import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import { keysOf, type ResourceKeys } from '../core/key.ts';
 import type { NewValue } from '../core/lock-value.ts';
 import { isQuorum } from '../core/quorum.ts';
-import { queueRequest } from '../core/request.ts';
+import { findNumber, hasKeyword } from '../core/reply.ts';
+import { type QueueAction, queueRequest, type Request } from '../core/request.ts';
 import { runQuery, toVerdicts } from '../voting/ask-quorum.ts';
 import type { RoundRunner, RoundTerms } from '../voting/round-runner.ts';
 import type { Caller } from '../wait/caller.ts';
@@ -31,10 +31,6 @@ const QUEUE_RENEW_INTERVAL_MS = 500;
  * they have raised them. So the waiter checks its place this many more times, without waiting for a release.
  */
 const CHECKS_AFTER_TICKET_RACE = 2;
-/** The ticket with which a waiter leaves the queue once it has the lock. Its release will wake the next waiter. */
-const LEAVE_TICKET = -1;
-/** The ticket with which a waiter gives up, so that the script wakes the next one now. */
-const GIVE_UP_TICKET = -2;
 
 /** The keys of one resource's queue. */
 export interface QueueKeys {
@@ -134,9 +130,16 @@ export class FairKind extends ExclusiveKind {
 
   protected override cleanUp(isAcquired: boolean): void {
     super.cleanUp(isAcquired);
-    const ticket = isAcquired ? LEAVE_TICKET : GIVE_UP_TICKET;
-    const request = queueRequest(this.#keys, this.#waiterId, ticket, QUEUE_ENTRY_TTL_MS);
+    const request = this.#createQueueRequest(isAcquired ? 'leave' : 'give-up');
     for (const batcher of this.context.batchers) batcher.send(request, () => {});
+  }
+
+  #createQueueRequest(action: QueueAction): Request {
+    return queueRequest(this.#keys, action, {
+      waiter: this.#waiterId,
+      ticket: this.#queueTicket,
+      lifeMs: QUEUE_ENTRY_TTL_MS,
+    });
   }
 
   /**
@@ -148,7 +151,7 @@ export class FairKind extends ExclusiveKind {
     const { caller, context } = this;
     const sinceMs = this.#unansweredSinceMs ?? context.settings.world.monotonicMs();
     const { answers, failures } = await runQuery(context, {
-      request: queueRequest(this.#keys, this.#waiterId, this.#queueTicket, QUEUE_ENTRY_TTL_MS),
+      request: this.#createQueueRequest('stay'),
       ttlMs: caller.options.ttlMs,
       maxReplyWaitMs: caller.remainingReplyWaitMs(sinceMs),
       cancellation: caller.cancellation,
@@ -173,7 +176,7 @@ function isTurnDecided(positions: readonly QueuePosition[], votes: number): bool
 }
 
 function parsePosition(answer: unknown): QueuePosition | undefined {
-  if (!Array.isArray(answer) || textOf(answer[0]) !== 'place') return undefined;
-  const [aheadCount, ticket] = [toNumber(answer[1]), toNumber(answer[2])];
+  if (!hasKeyword(answer, 'place')) return undefined;
+  const [aheadCount, ticket] = [findNumber(answer, 'ahead'), findNumber(answer, 'ticket')];
   return aheadCount >= 0 && ticket >= 0 ? { aheadCount, ticket } : undefined;
 }

@@ -1,7 +1,8 @@
 /** Asks a quorum who holds a lock. */
-import { textOf, toNumber } from '../../../client/normalise-reply.ts';
+
 import type { ResourceKeys } from '../core/key.ts';
 import type { Quorum } from '../core/quorum.ts';
+import { findField, findNumber, hasKeyword } from '../core/reply.ts';
 import { holderQueryRequest } from '../core/request.ts';
 import { extractLabel } from '../failure/holder.ts';
 import { askQuorum } from './ask-quorum.ts';
@@ -62,14 +63,13 @@ export function listPossibleHolders(
 }
 
 export function parseHolderReport(answer: unknown): HolderReport | undefined {
-  const [word, value = '', token, leftMs, readers] = Array.isArray(answer) ? answer.map(textOf) : [];
-  if (word !== 'holder') return word === 'free' ? 'free' : undefined;
-  const remainingMs = toNumber(leftMs) < 0 ? Number.POSITIVE_INFINITY : toNumber(leftMs);
+  if (!hasKeyword(answer, 'holder')) return hasKeyword(answer, 'free') ? 'free' : undefined;
+  const [value, leftMs] = [findField(answer, 'value') ?? '', findNumber(answer, 'left_ms')];
   return {
     value,
     label: extractLabel(value),
-    token: toNumber(token),
-    remainingMs,
-    readers: toNumber(readers),
+    token: findNumber(answer, 'token'),
+    remainingMs: leftMs < 0 ? Number.POSITIVE_INFINITY : leftMs,
+    readers: findNumber(answer, 'readers'),
   };
 }

@@ -10,7 +10,7 @@
 import type { World } from '../../../base/world.ts';
 import { isSingleServerValue } from '../core/lock-value.ts';
 import type { Quorum } from '../core/quorum.ts';
-import { hasKeyword } from '../core/reply.ts';
+import { findField, findNumber, hasKeyword } from '../core/reply.ts';
 import type { Request } from '../core/request.ts';
 import { holderValueIn } from '../core/vote.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
@@ -147,16 +147,20 @@ function canBeSurveyed({ isSharded, health, instance }: RequestBatcher): boolean
 }
 
 export function identifyRequest(name: string, list: ServerList | undefined): Request {
-  const encoded = list === undefined ? '-' : [list.readAtMs, list.mayBeSilent, ...list.identities].join(',');
+  const encoded =
+    list === undefined ? 'none' : [list.readAtMs, list.mayBeSilent, ...list.identities].join(',');
   return { script: 'identify', keys: [], args: [name, encoded] };
 }
 
 function parseIdentityReply(answer: unknown): IdentityReply | undefined {
-  if (!hasKeyword(answer, 'identity')) return undefined;
-  const [, identity = '', serverTimeMs, previousRequestName = '', encoded = ''] = answer;
-  const [readAtMs, mayBeSilent, ...identities] = encoded.split(',');
+  if (!hasKeyword(answer, 'identified')) return undefined;
+  const [identity, previousRequestName] = [
+    findField(answer, 'identity') ?? '',
+    findField(answer, 'previous_request') ?? '',
+  ];
+  const [readAtMs, mayBeSilent, ...identities] = (findField(answer, 'list') ?? '').split(',');
   const list = identities.includes(identity)
     ? { readAtMs: Number(readAtMs), mayBeSilent: Number(mayBeSilent), identities }
     : undefined;
-  return { identity, serverTimeMs: Number(serverTimeMs), previousRequestName, list };
+  return { identity, serverTimeMs: findNumber(answer, 'now_ms'), previousRequestName, list };
 }

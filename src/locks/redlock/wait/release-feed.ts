@@ -3,7 +3,7 @@
  * listener, so that callers who compete often don't have to subscribe each time.
  */
 import type { Timer } from '../../../base/world.ts';
-import { hasKeyword } from '../core/reply.ts';
+import { isUnsubscribedAnswer } from '../core/vote.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import { sleep, wakerOf } from '../scheduling/sleep.ts';
@@ -125,7 +125,7 @@ export class ReleaseFeed {
   followRequest(inbox: string): AnswerListener {
     const wasConfirmed = this.#context.allInstances.map((instance) => this.isOpenOn(inbox, instance));
     return (answer, instance) => {
-      const isUnheard = hasKeyword(answer, 'held') && answer.includes('unheard');
+      const isUnheard = isUnsubscribedAnswer(answer);
       if (isUnheard && wasConfirmed[instance] && this.isOpenOn(inbox, instance))
         this.#moveSubscriptions(instance);
     };

@@ -123,7 +123,16 @@ export function startSuccessor(run: Run, index: number, memory: Memory, isUsed: 
 function checkAsNewClient({ setting, state }: Run, process: ServerProcess, flags: string): Dataset {
   const record = recordKeyOf(setting, '');
   const info = setting.identity === 'outside' ? infoOf(setting, process, state.nowMs) : '';
-  const args = ['', 'prefixed', '10102', '15000', flags, '', info, '', '', '', '0', '', '10000', ''];
+  const known = [
+    'grace_ms=10102',
+    'overlap_ms=15000',
+    `flags=${flags}`,
+    `info=${info}`,
+    'age_ms=0',
+    'setup=10000',
+  ];
+  const unknown = ['last_id', 'synced_id', 'last_since', 'nodes', 'disconnected_ms', 'last_term'];
+  const args = ['', 'prefixed', ...known, ...unknown.map((name) => `${name}=`)];
   const call = { keys: [record, `${record}:memory`], args };
   const host = hostOf(setting, process, state.nowMs, []);
   return setting.runner.intern(

@@ -74,7 +74,7 @@ it.each([
 ])(
   'on %i servers, a holder that is contested after "%s" insists on the grace period %s',
   (servers, why, insistsOn) => {
-    const answer = ['contested', '900', why];
+    const answer = ['contested', 'until_ms=900', `why=${why}`];
     const { holder } = fixture(servers);
     for (const request of [
       holder.confirmation(),

@@ -6,7 +6,7 @@ const LINES: readonly (readonly [string, unknown])[] = [
   ['lost', ['lost']],
   ['granted 1795706613003', ['granted', '1795706613003']],
   ['1795706613003', 1_795_706_613_003],
-  ['held 500 7 readers', ['held', '500', '7', 'readers']],
+  ['held left_ms=500 counter=7', ['held', 'left_ms=500', 'counter=7']],
   ['broken WRONGTYPE of a key', ['broken', 'WRONGTYPE of a key']],
   ['broken one', ['broken', 'one']],
   ['', ['']],

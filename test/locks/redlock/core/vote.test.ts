@@ -9,13 +9,13 @@ describe("parsing a lock script's answer as a vote", () => {
     [7, { kind: 'granted', token: 7 }],
     [[Buffer.from('granted'), 7n], { kind: 'granted', token: 7 }],
     [['granted', MAX_TOKEN], { kind: 'granted', token: MAX_TOKEN }],
-    [['held', 120, 6], { kind: 'held', pttlMs: 120, token: 6 }],
-    [['held', -1, 6], { kind: 'held', pttlMs: -1, token: 6 }],
+    [['held', 'left_ms=120', 'counter=6'], { kind: 'held', pttlMs: 120, token: 6 }],
+    [['held', 'left_ms=-1', 'counter=6'], { kind: 'held', pttlMs: -1, token: 6 }],
     [['released'], { kind: 'released' }],
     [['lost'], { kind: 'lost' }],
     [['amnesiac'], { kind: 'amnesiac' }],
-    [['quarantined', 40], { kind: 'quarantined', leftMs: 40 }],
-    [['unrecovered', 1_700_000_000_000], { kind: 'unrecovered', untilMs: 1_700_000_000_000 }],
+    [['quarantined', 'left_ms=40'], { kind: 'quarantined', leftMs: 40 }],
+    [['unrecovered', 'until_ms=1700000000000'], { kind: 'unrecovered', untilMs: 1_700_000_000_000 }],
   ])("converts the script's answer %o to the matching vote object", (answer, vote) => {
     expect(parseVote(answer)).toEqual(vote);
   });
@@ -34,10 +34,10 @@ describe("parsing a lock script's answer as a vote", () => {
     [['granted', 2 ** 53]],
     [['granted', 0.5]],
     [['extended']],
-    [['held', 1]],
-    [['held', 'soon', 1]],
+    [['held', 'left_ms=1']],
+    [['held', 'left_ms=soon', 'counter=1']],
     [['quarantined']],
-    [['unrecovered', 'soon']],
+    [['unrecovered', 'until_ms=soon']],
     [['maybe', 1]],
     [[['granted', 1]]],
     [{ granted: 1 }],
@@ -62,12 +62,15 @@ describe("parsing a lock script's answer as a vote", () => {
 
   it.each([
     [['granted', 7], 'granted with token 7'],
-    [['held', 120, 6], 'held for 120 ms more'],
-    [['held', -1, 6], 'held without a TTL'],
+    [['held', 'left_ms=120', 'counter=6'], 'held for 120 ms more'],
+    [['held', 'left_ms=-1', 'counter=6'], 'held without a TTL'],
     [['released'], 'already released'],
-    [['unrecovered', 5], 'is recovering its fencing counters'],
+    [['unrecovered', 'until_ms=5'], 'is recovering its fencing counters'],
     [['amnesiac'], "is new or was emptied, and hasn't joined the quorum yet"],
-    [['quarantined', 40, 'moved'], 'has taken over this hash slot, and its grace period lasts 40 ms more'],
+    [
+      ['quarantined', 'left_ms=40', 'why=moved'],
+      'has taken over this hash slot, and its grace period lasts 40 ms more',
+    ],
   ])('describes the answer %o in plain words for error messages', (answer, words) => {
     expect(describeVote(parseVote(answer))).toBe(words);
   });

@@ -94,7 +94,7 @@ describe('RequestBatcher', () => {
     let replyLate = (_reply: string) => {};
     const lateReply = new Promise((resolve) => (replyLate = resolve));
     const { batcher, calls } = recordingBatcher(
-      ({ script }) => (script === 'check' ? 'checked both abc 0 0 -' : lateReply),
+      ({ script }) => (script === 'check' ? 'checked signs=both id=abc since=0' : lateReply),
       { onReconnect: (listener) => (reconnect = listener) },
     );
     const answer = ask(batcher, { script: 'share', keys: ['a'], args: [] });
@@ -184,7 +184,11 @@ describe('RequestBatcher', () => {
       isChecked ||= name === 'check';
       return tagReply(
         args,
-        name === 'check' ? 'checked both abc 0 0 -' : isChecked ? 'quarantined 5' : 'unchecked',
+        name === 'check'
+          ? 'checked signs=both id=abc since=0'
+          : isChecked
+            ? 'quarantined left_ms=5'
+            : 'unchecked',
       );
     };
     const votes: CallPrefixes = {
@@ -200,7 +204,7 @@ describe('RequestBatcher', () => {
     await askAgain();
     expect(names.splice(0)).toEqual(['check', 'acquire-v2', 'acquire-v2']);
     isChecked = false;
-    expect(await askAgain()).toEqual(['quarantined', '5']);
+    expect(await askAgain()).toEqual(['quarantined', 'left_ms=5']);
     expect(names).toEqual(['acquire-v2', 'check', 'acquire-v2']);
   });
 

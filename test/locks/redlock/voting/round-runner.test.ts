@@ -27,7 +27,7 @@ async function openRunner(instancesToAsk: readonly number[]) {
     name: `instance-${index}`,
     evaluate: ({ name }: { name: string }, _: unknown, args: readonly string[]) =>
       new Promise((resolve) => {
-        if (name === 'check') resolve('checked both id 0 0 0 id/ -');
+        if (name === 'check') resolve('checked signs=both id=id since=0 node_term=id/');
         else if (!settles.has(index)) settles.set(index, resolve);
       }).then((reply) => tagReply(args, reply)),
   }));
@@ -70,7 +70,14 @@ function runReducer(asked: readonly number[], replies: readonly (readonly [numbe
   return round;
 }
 
-const anyReply = fc.constantFrom('granted 7', 'granted 7', 'granted 7', 'granted 8', 'held 50 7', 'released');
+const anyReply = fc.constantFrom(
+  'granted 7',
+  'granted 7',
+  'granted 7',
+  'granted 8',
+  'held left_ms=50 counter=7',
+  'released',
+);
 
 describe('RoundRunner', () => {
   it('decides a vote the same way on its fast path as the general state machine does, for any order of replies', async () => {

@@ -70,20 +70,20 @@ export function encodeKnowledge(
   const terms = nodes.map(
     ({ node, id, secondId, graceSeenMs = -1 }) => `${node}:${id}/${secondId}=${graceSeenMs}`,
   );
-  return [
-    client.graceMs,
-    knowledge.overlapMs,
-    Object.entries(flags)
+  return Object.entries({
+    grace_ms: client.graceMs,
+    overlap_ms: knowledge.overlapMs,
+    flags: Object.entries(flags)
       .flatMap(([name, isSet]) => (isSet ? name : []))
       .join(' '),
-    last?.id ?? '',
-    facts?.hasInfo === true ? encodeInfo(host, variant) : '',
-    facts?.syncedId ?? '',
-    last?.since ?? '',
-    terms.length > 0 ? `${terms.join(' ')} *=${knowledge.epoch}` : '',
-    knowledge.ageMs,
-    knowledge.disconnectedMs ?? '',
-    knowledge.setup,
-    last?.nodeTerm ?? '',
-  ].map(String);
+    last_id: last?.id,
+    info: facts?.hasInfo === true ? encodeInfo(host, variant) : '',
+    synced_id: facts?.syncedId,
+    last_since: last?.since,
+    nodes: terms.length > 0 ? `${terms.join(' ')} *=${knowledge.epoch}` : '',
+    age_ms: knowledge.ageMs,
+    disconnected_ms: knowledge.disconnectedMs,
+    setup: knowledge.setup,
+    last_term: last?.nodeTerm,
+  }).map((field) => field.join('='));
 }

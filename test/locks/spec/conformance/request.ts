@@ -84,7 +84,7 @@ function drawAdoption(c: DrawnClaim, draw: Draw, isUndo: boolean): Pair | false 
   const tombstoneMs = draw.pick([0, 500]);
   const request = build.adoptRequest(
     c.claim,
-    { ttlMs: isUndo ? 0 : c.ttlMs, tombstoneMs },
+    { action: isUndo ? 'undo' : 'adopt', ttlMs: isUndo ? 0 : c.ttlMs, tombstoneMs },
     { value: sender, token: c.token },
   );
   const undo = (server: Server) =>
@@ -188,7 +188,7 @@ export const REQUESTS = {
   touch: kind(0.8, (c, draw) => {
     const ttlMs = draw.pick([0, c.ttlMs, c.ttlMs]);
     return [
-      build.lockKeyOnlyExtendRequest(c.claim, ttlMs),
+      ttlMs === 0 ? build.lockKeyOnlyReleaseRequest(c.claim) : build.lockKeyOnlyExtendRequest(c.claim, ttlMs),
       (server) => spec.touch(server, c.on(server, { ttlMs })),
     ];
   }),
@@ -219,9 +219,8 @@ export const REQUESTS = {
     ];
     const request = build.queueRequest(
       c.resources.map(({ name }) => lineKeysOf(name)),
-      client,
-      ticket,
-      lifeMs,
+      ticket >= 0 ? 'stay' : ticket === -1 ? 'leave' : 'give-up',
+      { waiter: client, ticket, lifeMs },
     );
     return [request, (server) => line(server, c.on(server).resources, client, ticket, lifeMs)];
   }),

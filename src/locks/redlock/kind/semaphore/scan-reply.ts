@@ -1,5 +1,5 @@
 /** Parses the reply of scan.lua, which lists a semaphore's permits on one instance. */
-import { hasKeyword } from '../../core/reply.ts';
+import { findField, hasKeyword } from '../../core/reply.ts';
 
 export type ScannedPermit =
   | { readonly kind: 'free' }
@@ -23,7 +23,10 @@ const FREE: ScannedPermit = { kind: 'free' };
 /** Returns undefined if the instance has failed to scan. */
 export function parseScanReply(answer: unknown): ScanReply | undefined {
   if (!hasKeyword(answer, 'permits')) return undefined;
-  return { hasOlderClient: answer[1] === 'older', permits: answer.slice(2).map(parsePermit) };
+  return {
+    hasOlderClient: findField(answer, 'clients') === 'older',
+    permits: answer.slice(2).map(parsePermit),
+  };
 }
 
 function parsePermit(word: string): ScannedPermit {
