@@ -216,20 +216,15 @@ async function search(given: ReportContext): Promise<Exploration> {
   const explorer = new Explorer(runner);
   const result = await explorer.search();
   const context = { ...given, triedScheduleCount: runner.budget.scheduleCount };
-  const suspects = 'moves' in result ? [result] : new Set(runner.doubts.inOrderFound.map(({ run }) => run));
-  for (const suspect of suspects) {
-    // An endless schedule is slow to replay, and is endless whenever it starts.
-    if (suspect.moves.length >= MAX_MOVES) continue;
-    const code = formatRunAsReplayCode(suspect, runner);
-    const roundMs = await findRoundStartTime(explorer, runner, suspect, code);
-    if (roundMs !== undefined) {
-      const clockBoundaryNote = given.clockBoundaryNote ?? describeClockBoundaryRestart(code, roundMs, given);
-      return search({ ...given, clockBoundaryNote, runner: runner.withStartTime(roundMs) });
-    }
-  }
   if (!('moves' in result)) return createSearchResult(result, context);
-  const code = await addStartTime(explorer, runner, formatRunAsReplayCode(result, runner));
-  throw await createRaceFound(result, code, context);
+  const code = formatRunAsReplayCode(result, runner);
+  // An endless schedule is slow to replay, and is endless whenever it starts.
+  const isEndless = result.moves.length >= MAX_MOVES;
+  const roundMs = isEndless ? undefined : await findRoundStartTime(explorer, runner, result, code);
+  if (roundMs === undefined)
+    throw await createRaceFound(result, await addStartTime(explorer, runner, code), context);
+  const clockBoundaryNote = given.clockBoundaryNote ?? describeClockBoundaryRestart(code, roundMs, given);
+  return search({ ...given, clockBoundaryNote, runner: runner.withStartTime(roundMs) });
 }
 
 function describeClockBoundaryRestart(

@@ -11,8 +11,10 @@ export type Sides<Value> = Readonly<Record<'actual' | 'expected', Value>>;
 
 export type Difference =
   | ({ readonly kind: 'key'; readonly name: string } & Sides<KeySnapshot>)
-  /** The rows of a table that only this outcome has, and those that only the serial one has. */
-  | ({ readonly kind: 'rows'; readonly table: string } & Sides<readonly string[]>)
+  /** The rows of a table that only this outcome has, and those that only the serial one has. With `timeColumn`, only their times differ. */
+  | ({ readonly kind: 'rows'; readonly table: string; readonly timeColumn?: string } & Sides<
+      readonly string[]
+    >)
   | ({ readonly kind: 'write'; readonly call: string } & Sides<readonly Write[]>);
 
 export function compareEffects(own: Outcome, serial: Outcome): readonly Difference[] {

@@ -1,9 +1,16 @@
 /** The observable result of a schedule, which the default check compares with that of serial executions. */
 
 import { compareBytes } from '../../../base/bytes.ts';
-import type { RowChange, SerialIds } from '../database/row-changes.ts';
+import type { RowChange, RowTimes, SerialIds } from '../database/row-changes.ts';
 import { type FinalData, type KeySnapshot, readFinalData } from '../redis/final-data.ts';
-import { type Actor, isLastingWrite, nameOfWrite, type Step, type Write } from '../runtime/actor.ts';
+import {
+  type Actor,
+  isLastingWrite,
+  nameOfWrite,
+  type Reading,
+  type Step,
+  type Write,
+} from '../runtime/actor.ts';
 import type { GrantedLocks } from '../runtime/granted-locks.ts';
 import type { Execution } from '../schedule/execution.ts';
 import type { Move } from '../schedule/move.ts';
@@ -29,9 +36,11 @@ export interface Outcome {
   readonly refusalKinds: readonly RefusalKind[];
   readonly data: FinalData;
   readonly rowChanges: readonly RowChange[];
+  /** The timestamps that have been hidden in those rows. */
+  readonly rowTimes?: RowTimes;
   readonly serialIds: SerialIds;
-  /** Whether random IDs have been replaced by labels. */
-  readonly hasRandomIds: boolean;
+  /** If random IDs have been replaced by labels, the outcome as it was before. */
+  readonly withRandomIds?: Outcome;
   /** The published messages, and the calls to objects in the `steps` option. */
   readonly writes: readonly Write[];
   /** See `Execution.finishedCountAtTimeout`. */
@@ -50,6 +59,8 @@ export interface Outcome {
   readonly clockTimesMs: readonly number[];
   /** How long each caller that has returned took, on the virtual clock. */
   readonly callDurationsMs: readonly number[];
+  /** Each caller's clock and random numbers, step by step. Empty if it hasn't started. */
+  readonly readings: readonly (readonly Reading[])[];
   /** The IDs that job queues have given to each caller's jobs. */
   readonly jobIds: readonly (readonly string[])[];
   /** The schedule that led to this outcome, and the names of its steps. */
@@ -89,7 +100,6 @@ export async function captureOutcome(
     data: new Map([...readFinalData(host.server)].filter(([name]) => !ignored.ignoresKey(name))),
     rowChanges,
     serialIds,
-    hasRandomIds: false,
     writes: [...calls, ...possibleWrites, ...host.server.applicationMessages],
     finishedCountAtTimeout: execution.finishedCountAtTimeout,
     hasCrash: actors.some(({ hasCrashed }) => hasCrashed),
@@ -104,6 +114,7 @@ export async function captureOutcome(
     callDurationsMs: actors.flatMap((each) =>
       formatActorResult(each) ? each.endedAtMs - each.startedAtMs : [],
     ),
+    readings: actors.map(({ readings }) => [...readings]),
     jobIds: actors.map((actor) =>
       steps.flatMap((step) => (step.actor === actor && addsJob(step) && step.describeReply?.()) || []),
     ),

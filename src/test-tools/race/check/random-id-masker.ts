@@ -93,7 +93,7 @@ export class RandomIdMasker {
         counts.set(caller, (counts.get(caller) ?? 0) + 1);
         labels.set(word, `<random ${caller < 0 ? '' : callerLetter(caller)}${counts.get(caller)}>`);
       }
-    return mapOutcomeValues({ ...outcome, hasRandomIds: true }, (text) =>
+    return mapOutcomeValues({ ...outcome, withRandomIds: outcome }, (text) =>
       text.replace(WORD_PATTERN, (word) => labels.get(word) ?? (random.has(word) ? '<random>' : word)),
     );
   }

@@ -15,6 +15,24 @@ export interface RowChange {
   readonly values: Readonly<Record<string, string>>;
 }
 
+/** A timestamp in a changed row. */
+export interface RowTime {
+  readonly table: string;
+  readonly column: string;
+  readonly countDelta: 1 | -1;
+  readonly text: string;
+}
+
+export interface RowTimes {
+  readonly times: readonly RowTime[];
+  /** The real times at which the search began, the schedule began, and its rows were read. */
+  readonly searchAtMs: number;
+  readonly scheduleAtMs: number;
+  readonly readAtMs: number;
+  /** The columns, as `table.column`, whose times don't only depend on the schedule. The search keeps adding to them. */
+  readonly unstableColumns: ReadonlySet<string>;
+}
+
 /** The IDs that sequences have generated, as they are in one schedule. */
 export interface SerialIds {
   /** Maps each ID to a label. A row from `setup` has the same label in every schedule, and a new row's begins with `<new`. */

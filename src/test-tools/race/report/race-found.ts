@@ -90,10 +90,15 @@ function describeProblem(problem: Problem): string {
     case 'invariant':
       return `The \`${problem.invariantName}\` check ${describeInvariantFailure(problem.error)}.`;
     case 'not serializable':
-      return `Race condition: ${describeMismatch(problem.outcome, problem.serialOutcomes)}.${problem.isProven ? '' : UNPROVEN_RACE_NOTE}`;
+      return `Race condition: ${describeMismatch(problem.outcome, problem.serialOutcomes)}.${problem.isProven ? '' : UNPROVEN_RACE_NOTE}${describeTurnGap(problem.turnGapMs)}`;
     default:
       return problem satisfies never;
   }
+}
+
+function describeTurnGap(turnGapMs: number | undefined): string {
+  if (turnGapMs === undefined) return '';
+  return `\nIn this schedule, the clock advances by ${turnGapMs} ms at each context switch, so the callers read different times.`;
 }
 
 function describeInvariantFailure(error: unknown): string {

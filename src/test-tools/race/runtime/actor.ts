@@ -172,6 +172,14 @@ export function isLastingWrite(
   return [...footprint.writes].some((name) => !lockKeys.includes(name));
 }
 
+/** A caller's clock, and how many random numbers it had drawn, at its start, at a step or at its end. */
+export interface Reading {
+  /** The name of the step's operation. */
+  readonly name: string;
+  readonly elapsedMs: number;
+  readonly drawCount: number;
+}
+
 const RESEED_OFFSET = 101;
 const MAX_UNSCHEDULED_ACTIVITY = 10_000;
 
@@ -185,7 +193,10 @@ export class Actor {
    * The actor's source of random numbers. Each caller has its own seed, because with a shared seed two callers would
    * generate the same random lock value.
    */
-  readonly random: ManualWorld;
+  #random: ManualWorld;
+  readonly #seed: number;
+  drawCount = 0;
+  readonly readings: Reading[] = [];
   pendingOperations: Operation[] = [];
   /** Blocking Redis commands that wait for a key. */
   readonly blockedSteps = new Set<Step>();
@@ -236,7 +247,22 @@ export class Actor {
     this.index = index;
     this.role = role;
     this.#unscheduledUntil = role === 'hook' ? Number.POSITIVE_INFINITY : 0;
-    this.random = new ManualWorld({ seed: index + (replayedDelaysMs === undefined ? 1 : RESEED_OFFSET) });
+    this.#seed = index + (replayedDelaysMs === undefined ? 1 : RESEED_OFFSET);
+    this.#random = new ManualWorld({ seed: this.#seed });
+  }
+
+  drawRandom(): number {
+    this.drawCount++;
+    return this.#random.random();
+  }
+
+  /** Moves forwards or backwards in the actor's sequence of random numbers. */
+  seekRandom(drawCount: number): void {
+    if (drawCount < this.drawCount) {
+      this.#random = new ManualWorld({ seed: this.#seed });
+      this.drawCount = 0;
+    }
+    while (this.drawCount < drawCount) this.drawRandom();
   }
 
   /**

@@ -1,6 +1,6 @@
 /** The virtual clock of one schedule. Only the scheduler advances it. */
 import type { Timer } from '../../../base/world.ts';
-import type { Actor } from './actor.ts';
+import type { Actor, Reading } from './actor.ts';
 
 /** The shortest timer delay. Like Node, this clock rounds shorter delays up to one millisecond. */
 const MIN_DELAY_MS = 1;
@@ -33,6 +33,8 @@ export class VirtualClock {
   lastFiredTimer: VirtualTimer | undefined;
   /** How far the wall clocks have moved between calls. No timer fires because of it (see same-millisecond.ts). */
   gapMicros = 0;
+  /** How far a rerun has moved all clocks that the application and the server read. No timer fires because of it either. */
+  shiftMs = 0;
   readonly #startMs: number;
   readonly #isFrozen: boolean;
   readonly #timers = new Set<VirtualTimer>();
@@ -49,7 +51,7 @@ export class VirtualClock {
   }
 
   get nowMicros(): number {
-    return (this.#startMs + (this.#isFrozen ? 0 : this.elapsedMs)) * 1000 + this.gapMicros;
+    return (this.#startMs + (this.#isFrozen ? 0 : this.elapsedMs) + this.shiftMs) * 1000 + this.gapMicros;
   }
 
   nowMsFor(actor: Actor): number {
@@ -57,7 +59,17 @@ export class VirtualClock {
   }
 
   monotonicMsFor({ skippedMs }: Actor): number {
-    return this.#isFrozen ? 0 : this.elapsedMs + skippedMs;
+    return (this.#isFrozen ? 0 : this.elapsedMs + skippedMs) + this.shiftMs;
+  }
+
+  /** Records an actor's clock and random numbers. If `replayed` has a reading for this point, it first sets them to that. */
+  takeReading(actor: Actor, name: string, replayed?: readonly Reading[]): void {
+    const target = replayed?.[actor.readings.length];
+    if (target !== undefined) {
+      this.shiftMs += target.elapsedMs - this.monotonicMsFor(actor);
+      actor.seekRandom(target.drawCount);
+    }
+    actor.readings.push({ name, elapsedMs: this.monotonicMsFor(actor), drawCount: actor.drawCount });
   }
 
   setTimer(owner: Actor, callback: () => void, delayMs: number): VirtualTimer {

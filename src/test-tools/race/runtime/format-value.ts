@@ -49,6 +49,10 @@ export function maskDates(text: string, label: (date: string) => string | undefi
   return text.replace(TIMESTAMP_PATTERN, (all, date: string) => label(date) ?? all);
 }
 
+export function listTimestamps(text: string): readonly string[] {
+  return text.match(TIMESTAMP_PATTERN) ?? [];
+}
+
 /** Hides the timestamps of the present, such as those that a database generates for `DEFAULT now()`. */
 export function maskCurrentTimestamps(text: string, nowMs = realDateNow()): string {
   return maskDates(text, (date) =>

@@ -96,7 +96,11 @@ export function patchTime(runtime: RaceRuntime, world: World, patches: Patches):
     setImmediate: realSetImmediate,
     clearImmediate: (immediate?: NodeJS.Immediate) => immediate?.[Symbol.dispose]?.(),
   };
-  const monotonicMs = (): number => runtime.clock.monotonicMsFor(runtime.context.actor);
+  const monotonicMs = (): number => {
+    const { actor, isInsideCall } = runtime.context;
+    runtime.hasReadMonotonicClock ||= isInsideCall !== true;
+    return runtime.clock.monotonicMsFor(actor);
+  };
   const bigint = (): bigint => BigInt(Math.round(monotonicMs() * NS_PER_MS));
   const hrtime = ([seconds, nanos]: readonly [number, number] = [0, 0]): [number, number] => {
     const elapsed = bigint() - BigInt(seconds) * NS_PER_S - BigInt(nanos);

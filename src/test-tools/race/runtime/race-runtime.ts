@@ -45,6 +45,7 @@ export class RaceRuntime {
   freezesClock = false;
   clock: VirtualClock;
   hasReadDate = false;
+  hasReadMonotonicClock = false;
   /** The actor that the scheduler resumed last. Code without a context belongs to it. */
   activeActor = new Actor(-1, 'hook');
   /** How many calls to the methods in the `steps` option are currently in progress. */
@@ -116,7 +117,7 @@ export class RaceRuntime {
   drawRandom(): number {
     if (this.#isOutsideSchedule) return this.#hiddenRandom.random();
     this.hasUsedRandom = true;
-    return this.context.actor.random.random();
+    return this.context.actor.drawRandom();
   }
 
   /** The actor that started the running code. Unlike `context`, this never falls back to the active actor. */

@@ -2,7 +2,15 @@
 import { toText } from '../../../base/bytes.ts';
 import { removeInternalLockKeys } from '../redis/final-data.ts';
 import { type KeyLocation, resourceName } from '../redis/server.ts';
-import { Actor, callerLetter, Footprint, isSameRelease, type Operation, Step } from '../runtime/actor.ts';
+import {
+  Actor,
+  callerLetter,
+  Footprint,
+  isSameRelease,
+  type Operation,
+  type Reading,
+  Step,
+} from '../runtime/actor.ts';
 import { STEPS_RESOURCE } from '../step/scheduled-call.ts';
 import { BACKGROUND_GRACE_MS, releaseResources } from './clean-up.ts';
 import { Latency } from './latency.ts';
@@ -62,6 +70,10 @@ export interface ExecutionModel {
   readonly hasRealLatency?: boolean;
   /** How far the wall clocks move before each call but the first. */
   readonly callGapMicros?: number;
+  /** How far the clocks move at each context switch (see clock-names.ts). */
+  readonly turnGapMs?: number;
+  /** The times and the random numbers that each caller gets (see serial-replays.ts). */
+  readonly readings?: readonly (readonly Reading[])[];
 }
 
 /** An entry in the report of a schedule. */
@@ -115,6 +127,7 @@ export class Execution {
   readonly #isPolling: boolean[] = [];
   #spinningActor: Actor | undefined;
   #lastStep: Step | undefined;
+  #lastResumedActor: Actor | undefined;
   #lastClientRunAtMs: number;
 
   constructor(sandbox: Sandbox, options: ExecutionOptions, model: ExecutionModel) {
@@ -402,7 +415,17 @@ export class Execution {
       }
   }
 
+  /** Sets and records the clock with which an actor starts, or runs the operation of this name. */
+  #takeReading(actor: Actor, name: string): void {
+    const { clock } = this.#sandbox.runtime;
+    const { turnGapMs = 0, readings } = this.#model;
+    if ((this.#lastResumedActor ?? actor) !== actor) clock.shiftMs += turnGapMs;
+    this.#lastResumedActor = actor;
+    clock.takeReading(actor, name, readings?.[actor.index]);
+  }
+
   async #startActor(actor: Actor): Promise<void> {
+    this.#takeReading(actor, 'start of call');
     this.#sandbox.start(actor, this.#options.callers[actor.index]!.run);
     await this.#settle();
   }
@@ -424,6 +447,7 @@ export class Execution {
     this.#lastStep = step;
     this.#hasSteppedSinceWait = true;
     let next = actor.readyOperations[operationIndex];
+    this.#takeReading(actor, next?.name ?? '');
     this.pendingTimers.recordStep(actor, next?.queueRole?.() !== undefined);
     for (const { index } of this.#findOvertakenActors(actor, operationIndex))
       this.overtakenMoveIndexes.add(this.#lastMoveIndexes[index] ?? -1);

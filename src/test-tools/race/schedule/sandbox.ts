@@ -167,6 +167,7 @@ export class Sandbox {
       this.#runningActors.delete(actor);
       actor.callOutcome = outcome;
       actor.endedAtMs = runtime.clock.elapsedMs;
+      runtime.clock.takeReading(actor, 'end of call');
       actor.activityCount++;
       runtime.recordActivity();
     };

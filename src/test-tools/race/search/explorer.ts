@@ -13,6 +13,7 @@ import type { SerialOutcomes } from '../check/serial-outcomes.ts';
 import { losesLock, type Move } from '../schedule/move.ts';
 import type { ReplayCode } from '../schedule/replay-code.ts';
 import { OutOfTime, SYSTEMATIC_BUDGET_FRACTION } from './budget.ts';
+import { UnconfirmedFailure } from './confirmation.ts';
 import { ContextBoundedSearch, DivergenceError } from './context-bounding.ts';
 import {
   checkRowsAreReset,
@@ -104,17 +105,17 @@ export class Explorer {
   /** Runs the search. Returns a failing run or, if no schedule fails, a summary of how much the search covered. */
   search(): Promise<Run | SearchCoverage> {
     return this.#searchWithSetupFallback().catch((error: unknown) =>
-      error instanceof OutOfTime ? this.#concludeEarly() : Promise.reject(error),
+      error instanceof OutOfTime ? this.#concludeEarly(error) : Promise.reject(error),
     );
   }
 
   /** @throws Error unless interleavings have passed, and nothing is left of the schedule that was interrupted */
-  #concludeEarly(): SearchCoverage {
+  #concludeEarly(reason: OutOfTime): SearchCoverage {
     const { budget, sandbox, allCallersScope } = this.#runner;
     const { failure, sweep: swept, coverage } = this.#progress;
     const { preemptionBound, hasInterleaved } = this.#getOrCreateSearch(allCallersScope);
     budget.hasTimedOut = true;
-    if (failure !== undefined)
+    if (failure !== undefined || reason instanceof UnconfirmedFailure)
       throw new Error(
         'A schedule failed, but the test was about to time out before `explore` could confirm that race condition. Raise the timeout of the test to see the report',
       );
@@ -246,6 +247,7 @@ export class Explorer {
         return await work().catch((error: unknown) => this.#diagnoseDivergence(error));
       } catch (error) {
         if (!(error instanceof RestartSearch)) throw error;
+        this.#runner.forgetReruns();
       }
     }
     throw createNondeterminismError('the callers kept using new clients or new methods');
@@ -350,9 +352,13 @@ export class Explorer {
     if (search.preemptionBound >= 0) this.#checkCallerFailures();
     const faultFreeScope = { ...allCallersScope, isFaultFree: true };
     const faultFreeSearch = this.#getOrCreateSearch(faultFreeScope);
-    const swept = await runner.budget.withRefund(() =>
-      sweep(runner, (run) => this.#checkRun(run), faultFreeSearch),
-    );
+    // The sweep goes on after a wrong result, to look for damaged data.
+    const check = async (run: Run) => {
+      const checked = await this.#checkRun(run);
+      if (checked.problem !== undefined) this.#progress.failure = checked;
+      return checked;
+    };
+    const swept = await runner.budget.withRefund(() => sweep(runner, check, faultFreeSearch));
     if (swept === undefined) return this.#exploreInterleavings(search, pairs);
     if ('moves' in swept) return this.#removeContextSwitches(swept);
     this.#progress.sweep = swept;

@@ -26,10 +26,8 @@ export interface Collision {
 
 export async function findCollision(runner: Runner, serial: SerialOutcomes): Promise<Collision | undefined> {
   const outcomes = serial.outcomesWithMostCallers.slice(0, MAX_SERIAL_ORDERS);
-  // A script can read the time from the server.
-  const storesTime = (outcome: Outcome) => /\d{10}/.test(listOutcomeValues(outcome).join());
   if (outcomes.length === 0 || runner.allCallersScope.callers.length < 2) return undefined;
-  if (!runner.sandbox.runtime.hasReadDate && !outcomes.some(storesTime)) return undefined;
+  if (!mayUseWallClock(runner, outcomes)) return undefined;
   const spacedOutcomes = new Map<Outcome, Outcome>();
   const repeat = async (outcome: Outcome, callGapMicros: number) => {
     const run = await runner.run({ ...runner.allCallersScope, callGapMicros }, followPlan(outcome.moves));
@@ -57,9 +55,15 @@ export async function findCollision(runner: Runner, serial: SerialOutcomes): Pro
   return collision;
 }
 
+export function mayUseWallClock({ sandbox }: Runner, outcomes: readonly Outcome[]): boolean {
+  // A script can read the time from the server.
+  const storesTime = (outcome: Outcome) => /\d{10}/.test(listOutcomeValues(outcome).join());
+  return sandbox.runtime.hasReadDate || outcomes.some(storesTime);
+}
+
 /** Time alone may remove items, by letting them expire. Only a collision leaves fewer without it. */
 function explains(spaced: Outcome, simultaneous: Outcome): boolean {
-  return haveSimilarResults(spaced, simultaneous) && countAll(spaced) <= countAll(simultaneous);
+  return haveSimilarResults(spaced, simultaneous) && countAllItems(spaced) <= countAllItems(simultaneous);
 }
 
 export function haveSimilarResults(one: Outcome, other: Outcome): boolean {
@@ -77,6 +81,6 @@ export function countItems({ data, rowChanges }: Outcome): ReadonlyMap<string, n
   return counts;
 }
 
-function countAll(outcome: Outcome): number {
+export function countAllItems(outcome: Outcome): number {
   return [...countItems(outcome).values()].reduce((sum, count) => sum + count, 0);
 }

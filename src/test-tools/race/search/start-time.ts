@@ -2,7 +2,8 @@
  * Keeps verdicts and replay codes valid at other times, although the virtual clock starts at the present.
  *
  * Callers that sleep may cross into the next minute, hour or day in some schedules only, and so use another key for a
- * rate limit. Correct code fails in this way, so the search starts again at a round time, with a warning. A failure that
+ * rate limit. A serial replay explains that to the default check, but the user's assertions may still fail, and so may
+ * callers that cross the boundary halfway. The search then starts again at a round time, with a warning. A failure that
  * also occurs while the wall clock is frozen has crossed no boundary, and is reported even if it needs a certain second.
  *
  * A code without a time is replayed at the present and, if nothing fails then, at a fixed time. A code only contains a
@@ -24,7 +25,7 @@ const DAY_MS = 24 * HOUR_MS;
 const CALENDAR_CYCLE_MS = 10_227 * DAY_MS;
 
 /**
- * Returns the round time at which to search again, if a schedule only fails, or needs a guess, because the clock crosses
+ * Returns the round time at which to search again, if a schedule only fails because the clock crosses
  * a boundary while it runs. That time is at most a minute ahead, unless a schedule lasts longer.
  */
 export async function findRoundStartTime(
@@ -41,7 +42,7 @@ export async function findRoundStartTime(
     return undefined;
   const recursAt = async (atMs: number) => {
     const run = await tryReplay(explorer, runner, { ...parseReplayCode(code), startMs: atMs });
-    return run !== undefined && (run.problem !== undefined || run.isTolerated);
+    return run?.problem !== undefined;
   };
   // Compare the two times in another year. Otherwise data that expires in between would make a true race vanish.
   for (const shiftMs of [-CALENDAR_CYCLE_MS, CALENDAR_CYCLE_MS]) {
@@ -51,7 +52,7 @@ export async function findRoundStartTime(
       tryReplay(explorer, runner, parseReplayCode(code)),
     );
     // Compare the kinds, because freezing the clock can cause a problem of its own: a caller may wait for a TTL forever.
-    const recurs = problem === undefined ? frozen?.isTolerated : frozen?.problem?.kind === problem.kind;
+    const recurs = frozen?.problem?.kind === problem?.kind;
     // A replay that ran out of time says nothing about the failure.
     return recurs || sandbox.runtime.isInterrupted || !runner.budget.hasTimeFor(1) ? undefined : roundMs;
   }
@@ -91,17 +92,12 @@ export async function addStartTime(explorer: Explorer, runner: Runner, code: str
 }
 
 /** Returns undefined if the test can't run at that time at all. */
-async function tryReplay(
-  explorer: Explorer,
-  runner: Runner,
-  code: ReplayCode,
-): Promise<(Run & { readonly isTolerated: boolean }) | undefined> {
+async function tryReplay(explorer: Explorer, runner: Runner, code: ReplayCode): Promise<Run | undefined> {
   const { runtime } = runner.sandbox;
   const [{ startMs }, { doubts }] = [runtime, runner];
   runtime.startMs = code.startMs ?? startMs;
   const run = await explorer.replay(code).catch(() => undefined);
-  const isTolerated = !runner.doubts.isEmpty;
   runtime.startMs = startMs;
   runner.doubts = doubts;
-  return run && { ...run, isTolerated };
+  return run;
 }

@@ -2,22 +2,17 @@
  * Tells a duration from a race. A caller that waits for a lock reports a longer duration, or a shorter TTL, than in any
  * serial execution. No pattern can tell such a number from a balance, so the schedules run again while the clocks stand
  * still. A number that only depended on the time is then the same in all of them.
+ *
+ * Unlike a serial replay (serial-replays.ts), this also excuses durations that the callers store in another order than their work.
  */
 import { compareEffects } from '../check/difference.ts';
 import { renameIds } from '../check/id-renaming.ts';
 import { listOutcomeValues, type Outcome } from '../check/outcome.ts';
-import type { SerialMatch, SerialOutcomes } from '../check/serial-outcomes.ts';
+import type { Comparison, SerialOutcomes } from '../check/serial-outcomes.ts';
 import type { Execution } from '../schedule/execution.ts';
 import type { Runner, RunScope } from './runner.ts';
 
 const NUMBER_PATTERN = /-?\d+(\.\d+)?/g;
-
-/** An outcome and the serial ones, as they are if no time passes. */
-export interface TimelessComparison {
-  readonly outcome: Outcome;
-  readonly serialOutcomes: SerialOutcomes;
-  readonly match: SerialMatch | undefined;
-}
 
 export class WaitingTimeCheck {
   readonly #runner: Runner;
@@ -29,8 +24,8 @@ export class WaitingTimeCheck {
     this.#scope = scope;
   }
 
-  /** Returns undefined if time can't explain why an outcome differs from the serial ones. */
-  async compare(actual: Outcome, serial: SerialOutcomes): Promise<TimelessComparison | undefined> {
+  /** Compares the outcomes as they are if no time passes. Returns undefined if time can't explain their difference. */
+  async compare(actual: Outcome, serial: SerialOutcomes): Promise<Comparison | undefined> {
     if ([actual, ...serial.outcomes].every(({ clockTimesMs }) => clockTimesMs.length === 1)) return undefined;
     const outcome = await this.#removeTime(actual);
     const originals = new Map<Outcome['moves'], Outcome>();

@@ -1,0 +1,31 @@
+/**
+ * Keeps a failure from being lost if the time runs out during the reruns that might excuse it.
+ *
+ * Some correct programs need such reruns for most of their schedules, so the timeout is likely to fall into one. Once a kind of
+ * rerun has excused a failure, an interruption in it therefore only makes the search incomplete.
+ */
+import { OutOfTime } from './budget.ts';
+
+/** The time has run out after a schedule had failed, and before that was confirmed. */
+export class UnconfirmedFailure extends OutOfTime {}
+
+export type RerunKind = 'time and chance' | 'serial orders' | 'latency' | 'names';
+
+export class Confirmation {
+  readonly #excusingKinds = new Set<RerunKind>();
+
+  /** @throws UnconfirmedFailure if the time runs out, unless this kind of rerun has excused an earlier failure */
+  async run<Result>(
+    kind: RerunKind,
+    rerun: () => Promise<Result>,
+    isExcuse: (result: Result) => boolean,
+  ): Promise<Result> {
+    try {
+      const result = await rerun();
+      if (isExcuse(result)) this.#excusingKinds.add(kind);
+      return result;
+    } catch (error) {
+      throw error instanceof OutOfTime && !this.#excusingKinds.has(kind) ? new UnconfirmedFailure() : error;
+    }
+  }
+}
