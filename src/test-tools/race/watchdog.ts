@@ -7,8 +7,8 @@
  */
 import { realClearTimeout, realSetTimeout } from '../../base/event-loop.ts';
 import type { RunningTest } from './environment.ts';
+import type { Budget } from './run/budget.ts';
 import type { Sandbox } from './schedule/sandbox.ts';
-import type { Budget } from './search/budget.ts';
 
 /** The fraction of the time between the interruption and the timeout that the callers get to finish. */
 const CLEAN_UP_FRACTION = 0.5;

@@ -2,7 +2,7 @@
 import type { Redis } from 'ioredis';
 import { afterEach, beforeAll, describe, expect, it, type TestContext, vi } from 'vitest';
 import { explore } from '../../../src/race.ts';
-import { Budget, OutOfTime } from '../../../src/test-tools/race/search/budget.ts';
+import { Budget, OutOfTime } from '../../../src/test-tools/race/run/budget.ts';
 import { hasPostgres } from '../../support/race/postgres.ts';
 import { messageOf } from '../../support/race/reserve.ts';
 import { connect, count, openPool } from './lost-lock/clients.ts';

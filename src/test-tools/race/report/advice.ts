@@ -8,9 +8,9 @@ import { type Difference, hasTtl } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
 import type { KeySnapshot } from '../redis/final-data.ts';
+import type { Run } from '../run/runner.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import { subtract } from '../runtime/multiset.ts';
-import type { Run } from '../search/runner.ts';
 import { listDifferingFields, readField } from './field.ts';
 
 export type ClientLibrary = 'ioredis' | 'redis';

@@ -1,8 +1,8 @@
 /** Defines `RaceFound`, the error that reports a failing schedule, and builds the first sentence of its message. */
 import { enableCrossCopyInstanceof, isError } from '../../../base/error.ts';
+import type { Problem, Run } from '../run/runner.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import { callerOfMove, isFault } from '../schedule/move.ts';
-import type { Problem, Run } from '../search/runner.ts';
 import { describeMismatch, formatList } from './mismatch.ts';
 
 const UNPROVEN_RACE_NOTE =

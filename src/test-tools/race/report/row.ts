@@ -1,9 +1,9 @@
 /** The rows of a report: what each caller did, and where in the source. */
 import { describeCallOutcome } from '../check/call-result.ts';
+import type { Run } from '../run/runner.ts';
 import { callerLetter, type Step } from '../runtime/actor.ts';
 import { type CallSite, findCallSite, type SourceMapper } from '../runtime/call-site.ts';
 import type { TraceEvent } from '../schedule/execution.ts';
-import type { Run } from '../search/runner.ts';
 import { excerpt } from './excerpt.ts';
 
 /** A loop of up to MAX_LOOP_PERIOD steps is collapsed in the report if it repeats at least MIN_LOOP_ITERATIONS times. */

@@ -2,9 +2,9 @@
 import { ERROR_MESSAGE_KEY, readCallResult } from '../check/call-result.ts';
 import type { Difference } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
+import type { Doubt } from '../run/doubts.ts';
+import type { Run } from '../run/runner.ts';
 import { callerLetter, nameOfWrite, type Write } from '../runtime/actor.ts';
-import type { Doubt } from '../search/doubts.ts';
-import type { Run } from '../search/runner.ts';
 import { type Collision, countItems, haveSimilarResults } from '../search/same-millisecond.ts';
 import { quote, toKeyPattern } from './advice.ts';
 import { contrastResults, describeDifference, describeResults } from './mismatch.ts';

@@ -6,8 +6,8 @@
  * collided, and that run is compared with the serial executions at the same times.
  */
 import { type Comparison, isExactMatch, type SerialOutcomes } from '../check/serial-outcomes.ts';
+import { type FinishedRun, followPlan, type Run, type Runner } from '../run/runner.ts';
 import { isLatency, isPlainStep, losesLock, type Move } from '../schedule/move.ts';
-import { type FinishedRun, followPlan, type Run, type Runner } from './runner.ts';
 import { countAllItems, mayUseWallClock } from './same-millisecond.ts';
 import { compareWithReplays } from './serial-replays.ts';
 

@@ -14,6 +14,8 @@
  * - Callers that are the same function start in order, except in serial schedules.
  */
 import { SerialOutcomes } from '../check/serial-outcomes.ts';
+import type { Run, Runner, RunScope, Strategy } from '../run/runner.ts';
+import { StateKey } from '../run/state-key.ts';
 import type { Footprint } from '../runtime/actor.ts';
 import { createInterner } from '../runtime/interner.ts';
 import type { Execution } from '../schedule/execution.ts';
@@ -31,8 +33,6 @@ import {
 import { writesTo } from '../schedule/polling.ts';
 import { DefaultCheck } from './default-check.ts';
 import { breaksSerialExecution, findLastCaller, preemptionCost, type SchedulingPoint } from './preemption.ts';
-import type { Run, Runner, RunScope, Strategy } from './runner.ts';
-import { StateKey } from './state-key.ts';
 
 /** With more callers than this, even the serial schedules skip permutations of identical callers. */
 const MAX_PERMUTED_CALLERS = 4;

@@ -4,10 +4,10 @@ import { compareEffects } from '../check/difference.ts';
 import { renameIds } from '../check/id-renaming.ts';
 import type { Outcome } from '../check/outcome.ts';
 import type { Databases } from '../database/databases.ts';
+import type { Run } from '../run/runner.ts';
 import { callerLetter, type Step } from '../runtime/actor.ts';
 import { subtract } from '../runtime/multiset.ts';
 import type { Sandbox } from '../schedule/sandbox.ts';
-import type { Run } from './runner.ts';
 
 const MAX_QUOTED_LENGTH = 200;
 const RESET_STATE_ADVICE =

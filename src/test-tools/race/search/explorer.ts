@@ -10,10 +10,21 @@
 
 import { renameIds } from '../check/id-renaming.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
+import { OutOfTime, SYSTEMATIC_BUDGET_FRACTION } from '../run/budget.ts';
+import { UnconfirmedFailure } from '../run/confirmation.ts';
+import { Doubts } from '../run/doubts.ts';
+import {
+  followPlan,
+  type RecordingLevel,
+  RestartSearch,
+  type Run,
+  type Runner,
+  type RunScope,
+  SINGLE_PROCESS_MODEL,
+  type Strategy,
+} from '../run/runner.ts';
 import { losesLock, type Move } from '../schedule/move.ts';
 import type { ReplayCode } from '../schedule/replay-code.ts';
-import { OutOfTime, SYSTEMATIC_BUDGET_FRACTION } from './budget.ts';
-import { UnconfirmedFailure } from './confirmation.ts';
 import { ContextBoundedSearch, DivergenceError } from './context-bounding.ts';
 import {
   checkRowsAreReset,
@@ -24,19 +35,8 @@ import {
   NotRepeatableError,
   reportSkippedWork,
 } from './determinism.ts';
-import { Doubts } from './doubts.ts';
 import { createRandomStrategy } from './random-schedules.ts';
 import { replay, ScheduleMismatch } from './replay.ts';
-import {
-  followPlan,
-  type RecordingLevel,
-  RestartSearch,
-  type Run,
-  type Runner,
-  type RunScope,
-  SINGLE_PROCESS_MODEL,
-  type Strategy,
-} from './runner.ts';
 import { type Collision, findCollision } from './same-millisecond.ts';
 import { createLateReplyStrategy, splitsInitialOperations } from './shared-connection.ts';
 import { dropCallers, removeContextSwitches } from './shrink.ts';

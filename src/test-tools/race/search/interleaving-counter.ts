@@ -5,8 +5,9 @@
  * which a node is how far each caller has got, and those orders are its paths. The length of a section would be a poor guide,
  * because steps behind a row lock can't interleave.
  */
+
+import type { Run } from '../run/runner.ts';
 import type { Step } from '../runtime/actor.ts';
-import type { Run } from './runner.ts';
 
 /** For each node and caller, the nodes to which that caller's next step has led. */
 type Lattice = Map<string, readonly Set<string>[]>;

@@ -3,8 +3,8 @@
  * that needs two preemptions in a narrow window.
  */
 import { ManualWorld } from '../../../base/world.ts';
+import type { Strategy } from '../run/runner.ts';
 import { isFault } from '../schedule/move.ts';
-import type { Strategy } from './runner.ts';
 
 /** The probability of injecting a fault at each move of a schedule, until a fault has been injected. */
 const FAULT_PROBABILITY = 0.05;

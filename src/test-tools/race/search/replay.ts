@@ -1,12 +1,12 @@
 /** Runs the one schedule that a replay code describes. */
 
 import { toText } from '../../../base/bytes.ts';
+import { lastCallerOf, type Run, type Runner, type Strategy } from '../run/runner.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import type { Execution, ExecutionModel } from '../schedule/execution.ts';
 import { type Move, pickDefaultMove } from '../schedule/move.ts';
 import type { ReplayCode, ReplayMove } from '../schedule/replay-code.ts';
 import type { StepMove } from '../schedule/step-choices.ts';
-import { lastCallerOf, type Run, type Runner, type Strategy } from './runner.ts';
 
 const UNRESTRICTED_MODEL: ExecutionModel = { memoryModel: 'shared', mayReorderSharedConnection: true };
 

@@ -5,7 +5,7 @@
 import type { Outcome } from '../check/outcome.ts';
 import { repeatsRowTimes } from '../check/row-times.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
-import { type FinishedRun, followPlan, type Runner } from './runner.ts';
+import { type FinishedRun, followPlan, type Runner } from '../run/runner.ts';
 import { limitToCallersOf } from './serial-replays.ts';
 
 /** A time that the database picks from a few choices may repeat by chance. */

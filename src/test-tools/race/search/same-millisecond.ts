@@ -9,7 +9,7 @@
 import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import { listOutcomeValues, type Outcome } from '../check/outcome.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
-import { followPlan, type Runner } from './runner.ts';
+import { followPlan, type Runner } from '../run/runner.ts';
 
 /** Enough for every order of four callers. */
 const MAX_SERIAL_ORDERS = 24;

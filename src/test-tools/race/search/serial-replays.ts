@@ -8,10 +8,10 @@
 import { compareEffects } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
 import { type Comparison, countCalls, isExactMatch, type SerialOutcomes } from '../check/serial-outcomes.ts';
+import { type FinishedRun, followPlan, type Runner, type RunScope, type Strategy } from '../run/runner.ts';
 import type { Reading } from '../runtime/actor.ts';
 import { callerOfMove, delaysReply, type Move, moveId } from '../schedule/move.ts';
 import { breaksSerialExecution, findLastCaller } from './preemption.ts';
-import { type FinishedRun, followPlan, type Runner, type RunScope, type Strategy } from './runner.ts';
 
 /** Enough for every order of three callers. */
 const MAX_REPLAYED_ORDERS = 6;

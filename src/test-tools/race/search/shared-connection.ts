@@ -7,9 +7,10 @@
  * failure disappears, the application relies on having one connection, and is explored with its commands in order.
  * Other races between two processes are then left out, so the search is incomplete.
  */
+
+import { lastCallerOf, type Run, type Runner, type Strategy } from '../run/runner.ts';
 import type { Execution } from '../schedule/execution.ts';
 import { callerOfMove, pickDefaultMove } from '../schedule/move.ts';
-import { lastCallerOf, type Run, type Runner, type Strategy } from './runner.ts';
 
 /** Returns a strategy that repeats a run, but delivers a reply late if the command that it leads to was overtaken. */
 export function createLateReplyStrategy({ sandbox }: Runner, { moves: plan, execution }: Run): Strategy {

@@ -1,6 +1,7 @@
 /** Shrinks a failing schedule to fewer callers, context switches and faults, as long as it fails in the same way. */
+
+import type { Run, RunScope } from '../run/runner.ts';
 import { callerOfMove, isFault, type Move } from '../schedule/move.ts';
-import type { Run, RunScope } from './runner.ts';
 
 /** The maximum number of schedules to run while shrinking. */
 const MAX_SHRINK_ATTEMPTS = 150;

@@ -9,10 +9,11 @@
  * A code without a time is replayed at the present and, if nothing fails then, at a fixed time. A code only contains a
  * time if its failure needs neither of those, but for example a certain weekday.
  */
+
+import type { Run, Runner } from '../run/runner.ts';
 import { parseReplayCode, type ReplayCode } from '../schedule/replay-code.ts';
 import type { Explorer } from './explorer.ts';
 import { ScheduleMismatch } from './replay.ts';
-import type { Run, Runner } from './runner.ts';
 
 /** Up to tidelock 0.3, every schedule started at this time, so the codes of those versions may depend on it. */
 const LEGACY_START_MS = 1_700_000_000_000;

@@ -9,8 +9,8 @@ import { compareEffects } from '../check/difference.ts';
 import { renameIds } from '../check/id-renaming.ts';
 import { listOutcomeValues, type Outcome } from '../check/outcome.ts';
 import type { Comparison, SerialOutcomes } from '../check/serial-outcomes.ts';
+import type { Runner, RunScope } from '../run/runner.ts';
 import type { Execution } from '../schedule/execution.ts';
-import type { Runner, RunScope } from './runner.ts';
 
 const NUMBER_PATTERN = /-?\d+(\.\d+)?/g;
 

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type ExploreOptions, explore, RaceFound } from '../../../../src/race.ts';
 import { Redlock, redisFence } from '../../../../src/redlock.ts';
-import { Budget } from '../../../../src/test-tools/race/search/budget.ts';
+import { Budget } from '../../../../src/test-tools/race/run/budget.ts';
 import { quickOrFull } from '../../../support/effort.ts';
 import { readProjectFile } from '../../../support/project-files.ts';
 import { warningOf } from '../../../support/race/warning.ts';

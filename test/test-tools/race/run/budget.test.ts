@@ -2,7 +2,7 @@
 import type { Redis } from 'ioredis';
 import { afterEach, expect, it, vi } from 'vitest';
 import { findRunningTest, readTestTimeoutMs } from '../../../../src/test-tools/race/environment.ts';
-import { Budget } from '../../../../src/test-tools/race/search/budget.ts';
+import { Budget } from '../../../../src/test-tools/race/run/budget.ts';
 import { warningOf } from '../../../support/race/warning.ts';
 
 afterEach(() => void [vi.restoreAllMocks(), vi.unstubAllEnvs()]);
