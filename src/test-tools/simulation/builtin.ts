@@ -9,6 +9,7 @@ import buffer from 'node:buffer';
 import constants from 'node:constants';
 import diagnosticsChannel from 'node:diagnostics_channel';
 import events from 'node:events';
+import { isBuiltin } from 'node:module';
 import path from 'node:path';
 import querystring from 'node:querystring';
 import stream from 'node:stream';
@@ -25,7 +26,7 @@ import { createLogStream, createSilentConsole, STDERR_FD, STDOUT_FD } from './bu
 import { createNetworkGlobals } from './builtin/network-globals.ts';
 import { createThrowingStub } from './builtin/not-simulated.ts';
 import { createVirtualOs } from './builtin/os.ts';
-import { createStubModule, STUBBED_MODULES } from './builtin/stub-modules.ts';
+import { createStubModule, requireReal, STUBBED_MODULES } from './builtin/stub-modules.ts';
 import { cloneWithOverrides } from './clone.ts';
 import type { Network } from './network.ts';
 import { MonitoredWorld, type ProcessMonitor } from './process-monitor.ts';
@@ -145,6 +146,12 @@ export function createProcessEnvironment(
   // The stubs for unsupported modules are created lazily, because few processes need them.
   for (const name of STUBBED_MODULES)
     Object.defineProperty(builtins, name, { enumerable: true, get: () => createStubModule(name) });
+  // Node warns when this module is loaded, and may remove it.
+  if (isBuiltin('punycode'))
+    Object.defineProperty(builtins, 'punycode', {
+      enumerable: true,
+      get: () => requireReal('node:punycode'),
+    });
   // From Node 22 on, code can load built-in modules with this function instead of `require`.
   Object.assign(process, { getBuiltinModule: (name: string) => builtins[name.replace(/^node:/, '')] });
   return { globals, builtins };

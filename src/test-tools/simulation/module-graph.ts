@@ -4,7 +4,7 @@
  * TypeScript are first translated to CommonJS (see es-module/).
  */
 import { readFileSync } from 'node:fs';
-import { builtinModules, isBuiltin } from 'node:module';
+import { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isError, tryOrUndefined } from '../../base/error.ts';
@@ -12,6 +12,7 @@ import { evaluateInThisRealm } from '../../base/evaluate.ts';
 import type { World } from '../../base/world.ts';
 import { findLoggerReplacement } from './builtin/log-output.ts';
 import { NotSimulated } from './builtin/not-simulated.ts';
+import { pickPureMembers } from './builtin/stub-modules.ts';
 import { createProcessEnvironment } from './builtin.ts';
 import {
   compilesToRequire,
@@ -20,7 +21,7 @@ import {
   toModuleNamespace,
 } from './es-module/module-format.ts';
 import { type LoadMethod, packageDirectoryOf } from './es-module/resolve.ts';
-import { IMPORT_META_VARIABLE } from './es-module/translate.ts';
+import { IMPORT_META_VARIABLE, listImports } from './es-module/translate.ts';
 import { ModuleMocks } from './module-mocks.ts';
 import { type Network, NO_NETWORK } from './network.ts';
 import { NO_MONITOR, type ProcessMonitor } from './process-monitor.ts';
@@ -75,6 +76,11 @@ export interface GraphOptions {
   readonly provideExports?: (name: string) => unknown;
   /** Resolves and translates files. Defaults to the project in the working directory. */
   readonly project?: Project;
+  /**
+   * Called instead of running esbuild in the middle of the process's code. It must throw, and can call `translate` later, which
+   * translates the file and those that it imports.
+   */
+  readonly postponeTranslation?: (translate: () => void) => never;
   /** Set this if you load each module that has top-level await with `evaluate`, before it is imported. */
   readonly allowsTopLevelAwait?: boolean;
   /**
@@ -99,6 +105,7 @@ export class ModuleGraph {
   readonly #project: Project;
   readonly #monitor: ProcessMonitor;
   readonly #provideExports: (name: string) => unknown;
+  readonly #postponeTranslation: GraphOptions['postponeTranslation'];
   readonly #allowsTopLevelAwait: boolean;
   readonly #loadsMetadataImports: boolean;
   readonly #mocks: ModuleMocks;
@@ -109,6 +116,7 @@ export class ModuleGraph {
     this.#allowsTopLevelAwait = options.allowsTopLevelAwait ?? false;
     this.#loadsMetadataImports = options.loadsMetadataImports ?? false;
     this.#monitor = monitor;
+    this.#postponeTranslation = options.postponeTranslation;
     this.#provideExports = options.provideExports ?? findLoggerReplacement;
     this.#project = options.project ?? new Project(process.cwd());
     this.#mocks = new ModuleMocks(this.#project);
@@ -123,7 +131,7 @@ export class ModuleGraph {
     });
     const requireFrom = (from: string | URL) => this.#createRequire(pathOf(from));
     this.#builtins = Object.assign(builtins, {
-      module: { createRequire: requireFrom, builtinModules, isBuiltin },
+      module: { ...pickPureMembers('module'), createRequire: requireFrom },
     });
     const hidden: Record<string, unknown> = { ...globals };
     const own = Object.create(globalThis, Object.getOwnPropertyDescriptors(hidden)) as object;
@@ -236,12 +244,27 @@ export class ModuleGraph {
     inner.call(module.exports, module.exports, require, module, file, dirname(file));
   }
 
+  #translateWithImports(entry: string): void {
+    const files = new Set([entry]);
+    for (const file of files) {
+      const source = this.#project.readAhead(file);
+      for (const name of listImports(source?.code ?? '')) {
+        if (source?.metadataImports.includes(name) || this.#mocks.find(name, file, 'import')) continue;
+        const imported = tryOrUndefined(() => this.#project.resolve(name, file, 'import')) ?? '';
+        const isWanted = isAbsolute(imported) && files.size < MAX_MODULES;
+        if (isWanted && tryOrUndefined(() => this.#project.needsTranslation(imported))) files.add(imported);
+      }
+    }
+  }
+
   /**
    * Wraps a file in two nested functions, so that it can declare its own variables with the same names as the globals.
    */
   #compile(file: string): CompiledFile {
     let compiled = this.#compiledFiles.get(file);
     if (compiled === undefined) {
+      if (this.#project.needsTranslation(file))
+        this.#postponeTranslation?.(() => this.#translateWithImports(file));
       const { code, isEsModule, hasTopLevelAwait, metadataImports } = this.#monitor.runUnmonitored(() =>
         this.#project.read(file),
       );

@@ -30,6 +30,8 @@ export class Project {
   readonly #aliases = new Map<string, string | undefined>();
   readonly #resolutions = new Map<string, string>();
   readonly #sources = new Map<string, ModuleSource>();
+  /** The errors of `readAhead`, for `read` to throw. */
+  readonly #readFailures = new Map<string, unknown>();
 
   constructor(directory: string) {
     this.testFile = resolve(directory, 'process.js');
@@ -68,6 +70,7 @@ export class Project {
 
   /** @throws Error if the file needs esbuild, and that isn't installed or rejects the file */
   read(file: string): ModuleSource {
+    if (this.#readFailures.has(file)) throw this.#readFailures.get(file);
     return cached(this.#sources, file, () => {
       const { isEsModule, loader } = detectFileKind(file);
       const code = readFileSync(file, 'utf8').replace(/^#!.*/, '');
@@ -78,6 +81,22 @@ export class Project {
         isEsModule,
       };
     });
+  }
+
+  /** Whether `read` would run esbuild, which can take long. */
+  needsTranslation(file: string): boolean {
+    const isKnown = this.#sources.has(file) || this.#readFailures.has(file);
+    return !isKnown && detectFileKind(file).loader !== undefined;
+  }
+
+  /** Like `read`, but keeps an error until the file is really needed. */
+  readAhead(file: string): ModuleSource | undefined {
+    try {
+      return this.read(file);
+    } catch (error) {
+      this.#readFailures.set(file, error);
+      return undefined;
+    }
   }
 
   compilerOptionsOf(file: string): TsConfigJson.CompilerOptions {

@@ -1,9 +1,10 @@
 /**
  * `net`, `tls` and `dns` for a simulated process. It can connect to the simulated network, but can't listen or use TLS.
  */
-import { isIP, isIPv4, isIPv6 } from 'node:net';
+import { isIP } from 'node:net';
 import { promisify } from 'node:util';
 import { createThrowingStub, refuse } from './builtin/not-simulated.ts';
+import { pickPureMembers } from './builtin/stub-modules.ts';
 import { createDnsLookupError } from './system-error.ts';
 import { type ConnectOptions, type SocketContext, VirtualSocket } from './virtual-socket.ts';
 
@@ -30,16 +31,15 @@ export function createVirtualNet(context: SocketContext): Readonly<Record<string
   const connect = (...args: ConnectArguments) =>
     new Socket(parseConnectArguments(args).options).connect(...args);
   return {
+    ...pickPureMembers('net'),
     Socket,
     Stream: Socket,
     connect,
     createConnection: connect,
-    isIP,
-    isIPv4,
-    isIPv6,
     createServer: createThrowingStub('servers in a process'),
     getDefaultAutoSelectFamily: () => false,
     setDefaultAutoSelectFamily: () => {},
+    setDefaultAutoSelectFamilyAttemptTimeout: () => {},
   };
 }
 
@@ -57,10 +57,10 @@ function parseConnectArguments(args: ConnectArguments): { options: ConnectOption
   return { options: typeof second === 'string' ? { port, host: second } : { port }, ...found };
 }
 
-/** Creates a `node:tls` that can be imported, but throws when used. */
+/** Creates a `node:tls` that can be imported, but throws when it would connect or listen. */
 export function createVirtualTls(): Readonly<Record<string, unknown>> {
   const tls = createThrowingStub('TLS', PLAIN_TCP_ADVICE);
-  return { connect: tls, createSecureContext: tls, createServer: tls, TLSSocket: tls };
+  return { ...pickPureMembers('tls'), connect: tls, createServer: tls, TLSSocket: tls };
 }
 
 interface LookupAddress {
@@ -101,11 +101,14 @@ export function createVirtualDns({ world, network }: SocketContext): Readonly<Re
       }),
     );
   const records = createThrowingStub('DNS records');
-  const promises = { lookup: lookupLater, resolve: records, resolveSrv: records };
+  // Each simulated host has one address, so their order doesn't matter.
+  const order = { getDefaultResultOrder: () => 'verbatim', setDefaultResultOrder: () => {} };
+  const shared = { ...order, resolve: records, resolveSrv: records };
+  const promises = { ...pickPureMembers('dns/promises'), ...shared, lookup: lookupLater };
   return {
+    ...pickPureMembers('dns'),
+    ...shared,
     lookup: Object.assign(lookup, { [promisify.custom]: lookupLater }),
-    resolve: records,
-    resolveSrv: records,
     promises,
   };
 }

@@ -118,11 +118,29 @@ describe('a simulated process', () => {
     ["require('http').get('x')", 'http.get'],
     ["require('node:child_process').spawn('x')", 'child_process.spawn'],
     ["new (require('worker_threads').Worker)('x')", 'worker_threads.Worker'],
-    ["new (class Mine extends require('https').Agent {})()", 'https.Agent'],
+    ["new (class Mine extends require('https').Agent {})().createConnection()", 'https.Agent'],
+    ["new (require('http').Agent)().createConnection()", 'http.Agent'],
     ["require('fs').writeFileSync('x', '')", 'fs.writeFileSync'],
     ['crypto.subtle.encrypt()', 'crypto.subtle.encrypt'],
   ])('can load a module that does real I/O, but throws when it is used: %s', (statement, name) =>
     expect(() => run(statement)).toThrow(`the lab does not simulate ${name}`),
+  );
+
+  it.each([
+    ["const list = new net.BlockList(); list.addSubnet('10.0.0.0', 8); return list.check('10.1.2.3')", true],
+    ['return new net.SocketAddress({ port: 7 }).port', 7],
+    ["return require('dns').NOTFOUND + require('dns/promises').NODATA", 'ENOTFOUNDENODATA'],
+    ["return require('tls').checkServerIdentity('a.test', { subjectaltname: 'DNS:a.test' })", undefined],
+    ["return require('tls').rootCertificates.length > 0", true],
+    ["return require('http').validateHeaderName('accept')", undefined],
+    ["return new (require('https').Agent)({ maxSockets: 3 }).maxSockets", 3],
+    ["return require('https').Agent({ keepAlive: true }).protocol", 'https:'],
+    ["return require('http2').getDefaultSettings().headerTableSize", 4096],
+    ["return require('fs').statSync(__filename) instanceof require('fs').Stats", true],
+    ["return require('perf_hooks').createHistogram().count", 0],
+    ["return require('punycode').toASCII('ü')", 'xn--tda'],
+  ])('gets the parts of Node that do no I/O: %s', (body, value) =>
+    expect(run(`const net = require('net'); module.exports = (() => { ${body} })()`)).toBe(value),
   );
 
   it.each(['domain', 'node:repl'])('throws when requiring %s, which would affect the real process', (name) =>
@@ -131,7 +149,7 @@ describe('a simulated process', () => {
 
   it('can require all supported built-in modules', () => {
     // From Node 24, the list includes the modules that require the prefix `node:`, such as node:sqlite.
-    const unsupported = /^(_|node:|domain|inspector|punycode|repl|trace_events|wasi)/;
+    const unsupported = /^(_|node:|domain|inspector|repl|trace_events|wasi)/;
     const names = builtinModules.filter((name) => !unsupported.test(name));
     expect(run(`module.exports = ${JSON.stringify(names)}.filter((name) => !require(name))`)).toEqual([]);
   });

@@ -40,6 +40,19 @@ export interface ProcessModules {
   readonly replyCheck: ReplyCheck;
 }
 
+/**
+ * Ends a run whose library needs a file that hasn't been translated yet. esbuild may take longer than a run's time limit allows,
+ * and is unusable once it has been interrupted. So it runs after the run, which then starts again.
+ */
+export class TranslationNeeded extends Error {
+  readonly translate: () => void;
+
+  constructor(translate: () => void) {
+    super('The lab has to compile this file, and will then start the run again');
+    this.translate = translate;
+  }
+}
+
 /** Runs that share their compiled files also share a project for each directory, and with it its caches. */
 const PROJECTS = new WeakMap<CompiledFiles, Map<string, Project>>();
 
@@ -70,6 +83,12 @@ export function createProcessModules(machine: Machine, context: ProcessContext):
     project,
     network,
     monitor,
+    postponeTranslation(translate) {
+      const needed = new TranslationNeeded(translate);
+      // An error without an owner ends the run, even if the library catches it.
+      timeline.runWithoutOwner(() => timeline.reportUncaughtError(needed));
+      throw needed;
+    },
     env: { ...application.env },
     hostname: machine.name,
   });
