@@ -147,6 +147,8 @@ export class Runner {
   readonly serialReplays = new Map<string, Outcome | undefined>();
   /** The verdicts of clock-names.ts, by the kind of schedule. */
   readonly clockNameVerdicts = new Map<string, 'no collision' | 'passed' | 'failed'>();
+  /** The outcomes that have passed the check in own-times.ts. */
+  readonly outcomesThatMatchAtOwnTimes = new Set<string>();
   doubts = new Doubts<Run>();
   /** Whether a caller has changed anything, in any schedule. */
   hasWritten = false;
@@ -190,6 +192,7 @@ export class Runner {
   forgetReruns(): void {
     this.serialReplays.clear();
     this.clockNameVerdicts.clear();
+    this.outcomesThatMatchAtOwnTimes.clear();
   }
 
   get usesDefaultCheck(): boolean {

@@ -7,9 +7,9 @@
  */
 import { type Comparison, isExactMatch, type SerialOutcomes } from '../check/serial-outcomes.ts';
 import { type FinishedRun, followPlan, type Run, type Runner } from '../run/runner.ts';
-import { isLatency, isPlainStep, losesLock, type Move } from '../schedule/move.ts';
+import { losesLock } from '../schedule/move.ts';
 import { countAllItems, mayUseWallClock } from './same-millisecond.ts';
-import { compareWithReplays } from './serial-replays.ts';
+import { compareWithReplays, isReplayable } from './serial-replays.ts';
 
 /** The gaps after which a name from the clock changes: one in milliseconds, and one in seconds. */
 const [MILLISECOND_GAP_MS, SECOND_GAP_MS] = [1, 1_000];
@@ -20,7 +20,7 @@ export async function findHiddenItems(
   run: FinishedRun,
   serial: SerialOutcomes,
 ): Promise<Run | undefined> {
-  if (!run.moves.every(isOrdinaryMove)) return undefined;
+  if (!isReplayable(run)) return undefined;
   const { clockNameVerdicts: verdicts, confirmation } = runner;
   for (const turnGapMs of [MILLISECOND_GAP_MS, SECOND_GAP_MS]) {
     const kind = describeKind(run, turnGapMs);
@@ -78,12 +78,6 @@ async function findExtraItems(runner: Runner, spaced: FinishedRun, serial: Seria
   const hasMore = counts.length > 0 && countAllItems(outcome) > Math.max(...counts);
   if (!isExhaustive || !hasMore || match?.differences.length === 0) return undefined;
   return { kind: 'not serializable', outcome, serialOutcomes, isProven: true } as const;
-}
-
-/** After any other move, a serial replay may not give the callers' code the times that it had. */
-function isOrdinaryMove(move: Move): boolean {
-  if (move.kind === 'step') return isPlainStep(move) && move.operationIndex === 0;
-  return move.kind !== 'crash' && !isLatency(move);
 }
 
 /** Schedules are of one kind if each caller makes the same writes, and they store as many items. */

@@ -8,9 +8,16 @@
 import { compareEffects } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
 import { type Comparison, countCalls, isExactMatch, type SerialOutcomes } from '../check/serial-outcomes.ts';
-import { type FinishedRun, followPlan, type Runner, type RunScope, type Strategy } from '../run/runner.ts';
+import {
+  type FinishedRun,
+  followPlan,
+  type Run,
+  type Runner,
+  type RunScope,
+  type Strategy,
+} from '../run/runner.ts';
 import type { Reading } from '../runtime/actor.ts';
-import { callerOfMove, delaysReply, type Move, moveId } from '../schedule/move.ts';
+import { callerOfMove, delaysReply, isLatency, isPlainStep, type Move, moveId } from '../schedule/move.ts';
 import { breaksSerialExecution, findLastCaller } from './preemption.ts';
 
 /** Enough for every order of three callers. */
@@ -58,6 +65,15 @@ async function replayWith(runner: Runner, scope: RunScope, model: Outcome): Prom
   if (cache.size >= MAX_CACHED_REPLAYS) cache.clear();
   cache.set(key, outcome);
   return outcome;
+}
+
+/** Whether a replay gives the callers' code the times that it had. Only then does a mismatch with it prove anything. */
+export function isReplayable({ moves }: Run): boolean {
+  return moves.every((move) =>
+    move.kind === 'step'
+      ? isPlainStep(move) && move.operationIndex === 0
+      : move.kind !== 'crash' && !isLatency(move),
+  );
 }
 
 /** A serial outcome may be that of only some of the callers. */

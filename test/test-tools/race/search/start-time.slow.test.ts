@@ -25,10 +25,10 @@ it("starts every schedule at the next full second of the test's clock", async ()
   travelTo(SATURDAY);
   const times: string[] = [];
   await explore(countIf(() => void times.push(new Date().toISOString())));
-  // The check for equal timestamps starts the second call a millisecond later, once in each order.
-  const later = '2031-03-01T10:00:01.001Z';
-  expect(times.filter((time) => time !== '2031-03-01T10:00:01.000Z')).toEqual([later, later]);
-  expect(times.at(-1)).not.toBe(later);
+  // Three reruns start the second call a millisecond later, and one a second later, to look for colliding names.
+  const [first, later] = ['2031-03-01T10:00:01.000Z', '2031-03-01T10:00:01.001Z'];
+  expect(times.filter((time) => time !== first)).toEqual([later, '2031-03-01T10:00:02.000Z', later, later]);
+  expect(times.at(-1)).toBe(first);
 });
 
 it.each<readonly [string, () => unknown, RegExp]>([
@@ -62,48 +62,63 @@ describe('a per-time-window counter behind a lock that makes a caller sleep', ()
     };
     return { clients: [count, count], sharesMemory: false };
   };
-
-  const captureWarnings = () => {
-    vi.stubEnv('CI', '').stubEnv('GITHUB_ACTIONS', '');
-    return vi.spyOn(console, 'warn').mockImplementation(() => {}).mock.calls;
-  };
-
-  it.each([
-    [30, 0],
-    [59, 1],
-  ])(
-    'has no race in a complete search that starts at second %i of a minute, and causes %i warnings',
-    async (second, count) => {
-      const warnings = captureWarnings();
-      vi.useFakeTimers({ toFake: ['Date'], now: new Date().setUTCSeconds(second, 0) });
-      expect(await explore(counting(60_000, 1_000))).toMatchObject({ isComplete: true });
-      expect(warnings).toHaveLength(count);
-    },
-  );
-
-  it.each([
+  const asserting = (windowMs: number, sleepMs: number) => ({
+    ...counting(windowMs, sleepMs),
+    finally: async (redis: Redis) => (await redis.keys('hits:*')).length === 1,
+  });
+  const BOUNDARIES = [
     ['10:00:58.500', 60_000, 1_000],
     ['10:00:09', 10_000, 1_000],
     ['10:59:59', 3_600_000, 1_000],
     ['23:59:59', 86_400_000, 1_000],
     ['23:58:30', 86_400_000, 120_000],
     ['23:59:00', 86_400_000, 120_000],
-  ])(
-    'makes explore() warn of a race at the window boundary, with a replay code (clock %s, window %i ms, sleep %i ms)',
+  ] as const;
+
+  const captureWarnings = () => {
+    vi.stubEnv('CI', '').stubEnv('GITHUB_ACTIONS', '');
+    return vi.spyOn(console, 'warn').mockImplementation(() => {}).mock.calls;
+  };
+
+  it.each([...BOUNDARIES, ['10:00:00', 1_000, 1_000], ['10:00:30', 1_000, 1_000]])(
+    'passes the default check without a warning (clock %s, window %i ms, sleep %i ms)',
     async (time, windowMs, sleepMs) => {
       travelTo(`2031-12-31T${time}Z`);
       const warnings = captureWarnings();
-      expect(await explore(counting(windowMs, sleepMs))).toMatchObject({ isComplete: false });
+      expect(await explore(counting(windowMs, sleepMs))).toMatchObject({ isComplete: true });
+      expect(warnings).toEqual([]);
+    },
+  );
+
+  it.each([
+    [30, 0],
+    [59, 1],
+  ])(
+    'passes an assertion in a complete search that starts at second %i of a minute, and causes %i warnings',
+    async (second, count) => {
+      const warnings = captureWarnings();
+      vi.useFakeTimers({ toFake: ['Date'], now: new Date().setUTCSeconds(second, 0) });
+      expect(await explore(asserting(60_000, 1_000))).toMatchObject({ isComplete: true });
+      expect(warnings).toHaveLength(count);
+    },
+  );
+
+  it.each(BOUNDARIES)(
+    'makes explore() warn of an assertion that fails at the window boundary, with a replay code (clock %s, window %i ms, sleep %i ms)',
+    async (time, windowMs, sleepMs) => {
+      travelTo(`2031-12-31T${time}Z`);
+      const warnings = captureWarnings();
+      expect(await explore(asserting(windowMs, sleepMs))).toMatchObject({ isComplete: false });
       const [, schedule = ''] = /TIDELOCK_ORDER='(@.+?)'/.exec(String(warnings)) ?? [];
-      await expect(explore({ ...counting(windowMs, sleepMs), schedule })).rejects.toBeInstanceOf(RaceFound);
+      await expect(explore({ ...asserting(windowMs, sleepMs), schedule })).rejects.toBeInstanceOf(RaceFound);
     },
   );
 
   it.each(['10:00:00', '10:00:30'])(
-    'is reported as a race with the clock set to %s if the sleep always crosses into the next window',
+    'fails an assertion with the clock set to %s if the sleep always crosses into the next window',
     async (time) => {
       travelTo(`2031-12-31T${time}Z`);
-      await expect(explore(counting(1_000, 1_000))).rejects.toBeInstanceOf(RaceFound);
+      await expect(explore(asserting(1_000, 1_000))).rejects.toBeInstanceOf(RaceFound);
     },
   );
 });

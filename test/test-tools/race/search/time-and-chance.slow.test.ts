@@ -245,18 +245,19 @@ describe.runIf(hasPostgres)('in SQL', () => {
     expect(await messageOf(explore({ ...test(true), schedule }))).toMatch(/^Race condition: until/);
   });
 
-  it.each<readonly [string, () => Promise<unknown>, Partial<ExploreOptions>?]>([
-    ['has jitter from SQL', () => query("UPDATE plans SET until = now() + random() * interval '1 hour'")],
+  it.each<readonly [string, () => Promise<unknown>, Partial<ExploreOptions>]>([
+    ['has jitter from SQL', () => query("UPDATE plans SET until = now() + random() * interval '1 hour'"), {}],
     [
       'has jitter from JavaScript',
       () => query('UPDATE plans SET until = $1', [new Date(Date.now() + Math.random() * 3_600_000)]),
+      {},
     ],
     [
       "keeps growing, because `setup` doesn't reset it",
       () => query("UPDATE plans SET until = until + interval '30 days'"),
       { setup: () => query('UPDATE plans SET paid = 0') },
     ],
-  ])('passes a date that %s', async (_, stamp, options = {}) => {
+  ])('passes a date that %s', async (_, stamp, options) => {
     const call = async () => {
       const paid = await query('UPDATE plans SET paid = paid + 1 RETURNING paid');
       await stamp();
@@ -312,7 +313,7 @@ describe('the default check misses, and `finally` finds', () => {
         await redis.hset(
           'tickets',
           caller,
-          nonce.toString('hex') + nonce.map((byte) => byte ^ seat).toString('hex'),
+          nonce.toString('hex') + Buffer.from(nonce.map((byte) => byte ^ seat)).toString('hex'),
         );
       }),
       async (redis: Redis) => {

@@ -46,5 +46,15 @@ it('finds time that is billed twice, although nothing is billed while the clock 
     await redis.incrby('billed', now - last);
   };
   const setup = (redis: Redis) => redis.set('until', Date.now());
-  expect(await messageOf(explore({ setup, clients: [bill, bill] }))).toMatch(/^Race condition: billed/);
+  expect(await messageOf(explore({ setup, clients: [bill, bill] }))).toMatch(
+    /^Race condition: billed is 2000,/,
+  );
+  const atomic = async (redis: Redis) => {
+    await sleep(1_000);
+    const now = Date.now();
+    await redis.incrby('billed', now - Number(await redis.getset('until', now)));
+  };
+  expect(await explore({ setup, clients: [atomic, atomic], sharesMemory: false })).toMatchObject({
+    isComplete: true,
+  });
 });
