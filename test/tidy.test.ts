@@ -90,6 +90,8 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'base/memory/free-memory.ts processMemoryBudget': 'the memory of the process, which all engines share',
   'base/memory/heap.ts collector': "V8's heap, which all engines share",
   'test-tools/race/environment.ts firstCallByTest': 'one entry for each test, held weakly',
+  'test-tools/race/missing-await.ts ownJestHandlers': "the handlers that it has added to the process's Jest",
+  'test-tools/race/missing-await.ts testsBySearch': 'the searches that are running in the process',
   'base/structs/hash-table/hash.ts seedOfProcess': 'a random number that has no visible effect',
   'base/input/warning.ts printedWarnings':
     'a warning is printed once per process, however many Redlock objects it has',

@@ -39,16 +39,24 @@ export function isPinnedTime(testClockMs: number): boolean {
   return Math.abs(testClockMs - realDateNow()) > MAX_FAKE_CLOCK_LAG_MS;
 }
 
-/** A test as Vitest or Jest describes it. */
-interface RunnerTest {
+/** A test or a group of tests, as Vitest or Jest describes it. */
+export interface RunnerTest {
+  readonly name?: string;
   readonly timeout?: number;
   readonly concurrent?: boolean;
   // Jest's fields.
   readonly startedAt?: number | null;
   readonly errors?: unknown[];
+  readonly invocations?: number;
+  readonly status?: string | null;
+  readonly parent?: RunnerTest;
+  readonly children?: readonly RunnerTest[];
   // Vitest's fields.
   readonly type?: string;
+  readonly file?: RunnerTest;
+  readonly tasks?: readonly RunnerTest[];
   readonly result?: {
+    readonly state?: string;
     readonly startTime?: number;
     readonly retryCount?: number;
     readonly repeatCount?: number;
@@ -65,6 +73,7 @@ interface RunnerState {
   readonly current?: RunnerTest;
   readonly config?: { readonly testTimeout?: number };
   readonly currentlyRunningTest?: RunnerTest | null;
+  readonly rootDescribeBlock?: RunnerTest;
   readonly testTimeout?: number;
 }
 
@@ -81,10 +90,15 @@ const DEFAULT_TEST_TIMEOUT_MS = 5_000;
 /** When each attempt at a test first called `explore`. Its hooks had finished by then. */
 const firstCallByTest = new WeakMap<RunnerTest, { readonly attempt: string; readonly atMs: number }>();
 
-function readRunnerState(): { readonly test: RunnerTest | undefined; readonly timeoutMs: number } {
+function readRunnerState(): {
+  /** The test that has started last, which may be another one if several run at once. */
+  readonly test?: RunnerTest | undefined;
+  readonly file?: RunnerTest | undefined;
+  readonly timeoutMs: number;
+} {
   // Not `process.env.VITEST`, which a program that a test has started inherits.
   if (!('__vitest_worker__' in globalThis) && process.env.JEST_WORKER_ID === undefined)
-    return { test: undefined, timeoutMs: Number.POSITIVE_INFINITY };
+    return { timeoutMs: Number.POSITIVE_INFINITY };
   const jestKey = Object.getOwnPropertySymbols(globalThis).find(
     (key) => key.description === 'JEST_STATE_SYMBOL',
   );
@@ -95,8 +109,41 @@ function readRunnerState(): { readonly test: RunnerTest | undefined; readonly ti
   // A timeout of 0 turns it off.
   return {
     test,
+    file: state.rootDescribeBlock ?? test?.file,
     timeoutMs: (test?.timeout ?? shared ?? DEFAULT_TEST_TIMEOUT_MS) || Number.POSITIVE_INFINITY,
   };
+}
+
+/** Lists the tests that the running code may belong to. Vitest doesn't say which of several concurrent ones it is. */
+export function listPossibleTests(): readonly RunnerTest[] {
+  const { test, file } = readRunnerState();
+  const name = test === undefined || test.concurrent ? readConcurrentJestTestName() : undefined;
+  const found = listTests(file).filter((each) =>
+    name === undefined ? each.result?.state === 'run' : formatJestTestName(each) === name,
+  );
+  return found.length > 0 ? found : listTests(test).filter((each) => each === test);
+}
+
+function listTests(group: RunnerTest | undefined): readonly RunnerTest[] {
+  if (group === undefined) return [];
+  return (group.tasks ?? group.children)?.flatMap(listTests) ?? [group];
+}
+
+function readConcurrentJestTestName(): string | undefined {
+  const matchers: { readonly state?: { currentConcurrentTestName?(): string | undefined } } | undefined =
+    Reflect.get(globalThis, Symbol.for('$$jest-matchers-object'));
+  return matchers?.state?.currentConcurrentTestName?.();
+}
+
+/** The outermost group is the file, whose name is left out. */
+function formatJestTestName({ name = '', parent }: RunnerTest): string {
+  return parent?.parent === undefined ? name : `${formatJestTestName(parent)} ${name}`;
+}
+
+/** Whether `readTestTimeoutMs` is about the running code. In `beforeAll` or a concurrent test, it may be about another test. */
+export function isTestTimeoutKnown(): boolean {
+  const tests = listPossibleTests();
+  return tests.length === 1 && tests[0] === readRunnerState().test && !tests[0]?.concurrent;
 }
 
 /** Returns the time that is left until Vitest or Jest will abort the running test, or Infinity. */
@@ -136,7 +183,8 @@ export function findRunningTest(): RunningTest | undefined {
       });
       return () => patches.undo();
     },
-    delayNextTest: (wait) => context?.onTestFinished?.(wait, 0),
+    // Vitest accepts no handlers once the test has ended, which it has if it didn't await the search.
+    delayNextTest: (wait) => void (result?.state === 'run' && context?.onTestFinished?.(wait, 0)),
   };
 }
 

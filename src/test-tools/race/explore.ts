@@ -10,12 +10,14 @@ import {
   explainReplayMismatch,
   findRunningTest,
   isPinnedTime,
+  isTestTimeoutKnown,
   readScheduleVariable,
   readTestClock,
   readTestTimeoutMs,
   replayCommand,
 } from './environment.ts';
 import { ModuleLoader } from './load/module-loader.ts';
+import { guardAgainstMissingAwait } from './missing-await.ts';
 import { checkExploreOptions, type ExploreOptions } from './option.ts';
 import { findClientLibrary } from './redis/client.ts';
 import { type AssertionSource, adviseOnResults } from './report/advice.ts';
@@ -31,6 +33,7 @@ import { formatRaceHeadline, RaceFound } from './report/race-found.ts';
 import { buildTable, type Table } from './report/row.ts';
 import { drawSchedule } from './report/schedule-svg.ts';
 import { formatTable } from './report/table-text.ts';
+import { keepFailureAcrossRetries } from './retries.ts';
 import { Budget } from './run/budget.ts';
 import { omitsCallers, type Problem, type Run, Runner } from './run/runner.ts';
 import { findCallSite, isUserFrame, type SourceMapper } from './runtime/call-site.ts';
@@ -125,7 +128,11 @@ export async function explore(options: ExploreOptions): Promise<Exploration> {
   const call = { stack: '' };
   Error.captureStackTrace(call, explore);
   const { stack } = call;
-  return runExclusively(() => exploreInSandbox(options, stack));
+  const search = keepFailureAcrossRetries(stack, () =>
+    runExclusively(() => exploreInSandbox(options, stack)),
+  );
+  guardAgainstMissingAwait(search);
+  return search;
 }
 
 const EXPLORATION_QUEUE_KEY = Symbol.for('tidelock.race');
@@ -149,6 +156,7 @@ async function exploreInSandbox(options: ExploreOptions, exploreCallStack: strin
     seconds,
     schedules,
     timeoutMs: readTestTimeoutMs(),
+    isTimeoutKnown: isTestTimeoutKnown(),
     abortsInMs: test?.leftMs,
     losesLocks: faults.includes('lost lock'),
   });

@@ -1,10 +1,12 @@
 /** A search ends before its test's timeout, and leaves nothing behind for the next test. */
 import type { Redis } from 'ioredis';
 import { afterEach, beforeAll, describe, expect, it, type TestContext, vi } from 'vitest';
-import { explore } from '../../../src/race.ts';
+import { type ExploreOptions, explore } from '../../../src/race.ts';
 import { Budget, OutOfTime } from '../../../src/test-tools/race/run/budget.ts';
+import { DefaultCheck } from '../../../src/test-tools/race/search/default-check.ts';
 import { hasPostgres } from '../../support/race/postgres.ts';
 import { messageOf } from '../../support/race/reserve.ts';
+import { sleep, withLock } from './applications/application.ts';
 import { connect, count, openPool } from './lost-lock/clients.ts';
 
 const [realSetTimeout, RealDate] = [setTimeout, Date];
@@ -101,6 +103,73 @@ it('never passes conclusively, or passes a race, wherever the time runs out', as
   expect([...verdicts]).toEqual(
     expect.arrayContaining(['Nothing was checked', 'A schedule failed', 'warns']),
   );
+});
+
+it.each<readonly [string, Partial<ExploreOptions>, (redis: Redis, shared: Redis) => Promise<unknown>]>([
+  ['a lost update', {}, count],
+  [
+    'a lost update after a wait',
+    { sharesMemory: false },
+    (redis) =>
+      withLock(redis, 'other', () => redis.incr('calls'))
+        .then(() => sleep(100))
+        .then(() => count(redis)),
+  ],
+  [
+    'a lost update beside a Promise.all',
+    {},
+    (redis, shared) => Promise.all([count(redis), shared.incr('calls')]).then(() => {}),
+  ],
+  [
+    'a wrong result after a lost lock',
+    { faults: ['lost lock'] },
+    (redis) =>
+      withLock(redis, 'total', async () => {
+        const before = await redis.get('total');
+        await increment(redis);
+        return before;
+      }),
+  ],
+])(
+  "the default check doesn't pass %s if the time runs out while it is confirmed",
+  async (_, options, caller) => {
+    vi.spyOn(console, 'warn').mockImplementation(() => {});
+    const { check } = DefaultCheck.prototype;
+    const shared = connect();
+    const call = (redis: Redis) => caller(redis, shared);
+    const test = { ...options, clients: [call, call] };
+    let [failedAt, endedAt, latest] = [0, 0, 0];
+    runOutOfTimeWhen(({ scheduleCount }) => (latest = scheduleCount) < 0);
+    vi.spyOn(DefaultCheck.prototype, 'check').mockImplementation(async function (this: DefaultCheck, run) {
+      const startedAt = latest + 1;
+      const checked = await check.call(this, run);
+      if (checked.problem !== undefined && failedAt === 0) [failedAt, endedAt] = [startedAt, latest + 3];
+      return checked;
+    });
+    expect(await messageOf(explore(test))).toMatch(/^Race condition/);
+    for (let limit = failedAt; limit <= endedAt; limit++) {
+      vi.mocked(Budget.prototype.timeSchedule).mockRestore();
+      runOutOfTimeWhen(({ scheduleCount }) => scheduleCount >= limit);
+      expect(await messageOf(explore(test))).toMatch(/^(Race condition|A schedule failed)/);
+    }
+  },
+);
+
+it('only lets a retry pass after an unconfirmed failure if its search is conclusive', async ({ task }) => {
+  vi.spyOn(console, 'warn').mockImplementation(() => {});
+  let hasFailed = false;
+  const isRight = async (redis: Redis) => (await redis.get('total')) === '2' || !(hasFailed = true);
+  const attempt = (retryCount: number, caller: (redis: Redis) => unknown, schedules: number) => {
+    Object.assign(task.result!, { retryCount });
+    return messageOf(explore({ clients: [caller, caller], finally: isRight, schedules }));
+  };
+  runOutOfTimeWhen(() => hasFailed);
+  expect(await attempt(0, count, 100)).toMatch(/^A schedule failed/);
+  hasFailed = false;
+  const slow = (redis: Redis) => redis.incr('a').then(() => redis.incr('a').then(() => increment(redis)));
+  expect(await attempt(1, slow, 8)).toMatch(/^A schedule failed/);
+  expect(await attempt(2, increment, 100)).toBe('no race');
+  Object.assign(task.result!, { retryCount: 0 });
 });
 
 describe('a search in beforeAll, whose timeout is unknown', () => {

@@ -29,6 +29,8 @@ interface Limits {
   readonly schedules?: number | undefined;
   /** The time that the test has left, which only applies with the default budget. */
   readonly timeoutMs: number;
+  /** False if that may be the time of another test. */
+  readonly isTimeoutKnown?: boolean;
   /** The time after which the runner is known to abort the test. Not even a schedule that has begun may exceed it. */
   readonly abortsInMs?: number | undefined;
   readonly losesLocks?: boolean;
@@ -43,6 +45,7 @@ export class Budget {
   /** Whether the search was stopped because the test was about to time out. */
   hasTimedOut = false;
   readonly isDefault: boolean;
+  readonly isTimeoutKnown: boolean;
   /** The time between the interruption of a schedule and the test's timeout. */
   readonly marginMs: number;
   readonly #stopAfterMs: number;
@@ -58,7 +61,9 @@ export class Budget {
   readonly #createdAt = hrtime();
   #firstScheduleStartedAt = hrtime();
 
-  constructor({ seconds, schedules, timeoutMs, abortsInMs = UNLIMITED, losesLocks }: Limits) {
+  constructor(limits: Limits) {
+    const { seconds, schedules, timeoutMs, abortsInMs = UNLIMITED, losesLocks } = limits;
+    this.isTimeoutKnown = limits.isTimeoutKnown ?? true;
     const isDefault = seconds === undefined && schedules === undefined;
     this.isDefault = isDefault;
     this.#maxSeconds = seconds ?? UNLIMITED;

@@ -116,7 +116,7 @@ export class Explorer {
     const { preemptionBound, hasInterleaved } = this.#getOrCreateSearch(allCallersScope);
     budget.hasTimedOut = true;
     if (failure !== undefined || reason instanceof UnconfirmedFailure)
-      throw new Error(
+      throw new UnconfirmedFailure(
         'A schedule failed, but the test was about to time out before `explore` could confirm that race condition. Raise the timeout of the test to see the report',
       );
     const hasChecked = hasInterleaved || swept !== undefined;

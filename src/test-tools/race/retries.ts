@@ -1,0 +1,80 @@
+/**
+ * Keeps a test failing when Vitest or Jest retries it. A search depends on the machine's speed and on the time of day, so a second
+ * one could end without reaching the race that the first has found.
+ */
+import { parseFrames } from '../simulation/stack-frame.ts';
+import { listPossibleTests, type RunnerTest } from './environment.ts';
+import { RaceFound } from './report/race-found.ts';
+import { UnconfirmedFailure } from './run/confirmation.ts';
+import { isUserFrame } from './runtime/call-site.ts';
+
+/** Identifies a call to `explore` across the attempts at a test. */
+interface Call {
+  /** How many calls the attempt has made before. Unknown in a concurrent test, whose calls are told apart by their location. */
+  readonly index: number | undefined;
+  readonly location: string;
+}
+
+interface TestHistory {
+  attempt: string;
+  callCount: number;
+  readonly failures: (Call & { readonly retryCount: number; readonly error: Error })[];
+}
+
+/** The histories are global, because a test may reset its modules before each attempt. */
+const HISTORIES_KEY = Symbol.for('tidelock.race.retries');
+const globalState = globalThis as { [HISTORIES_KEY]?: WeakMap<RunnerTest, TestHistory> };
+
+/**
+ * Runs a search, unless an earlier attempt at the test has found a race with the same call.
+ * @param stack the stack of the call to `explore`
+ * @throws that race again. A failure that wasn't confirmed in time is thrown again unless this search is conclusive
+ */
+export async function keepFailureAcrossRetries<Result extends { readonly isConclusive: boolean }>(
+  stack: string,
+  search: () => Promise<Result>,
+): Promise<Result> {
+  const tests = listPossibleTests();
+  const call = { index: countCall(tests), location: locate(stack) };
+  const attempts = tests.map((test) => ({ ...readHistory(test), retryCount: countRetries(test) }));
+  const earlier = attempts.flatMap(({ failures, retryCount }) =>
+    failures.flatMap((each) => (each.retryCount < retryCount && isSameCall(each, call) ? each.error : [])),
+  );
+  const race = earlier.find((error) => error instanceof RaceFound);
+  if (race !== undefined) throw race;
+  const result = await search().catch((error: unknown) => {
+    if (error instanceof RaceFound || error instanceof UnconfirmedFailure)
+      for (const { failures, retryCount } of attempts) failures.push({ ...call, retryCount, error });
+    throw error;
+  });
+  if (earlier.length > 0 && !result.isConclusive) throw earlier[0];
+  return result;
+}
+
+function readHistory(test: RunnerTest): TestHistory {
+  const historyByTest = (globalState[HISTORIES_KEY] ??= new WeakMap());
+  const history: TestHistory = historyByTest.get(test) ?? { attempt: '', callCount: 0, failures: [] };
+  historyByTest.set(test, history);
+  return history;
+}
+
+function countRetries({ invocations, result }: RunnerTest): number {
+  return invocations === undefined ? (result?.retryCount ?? 0) : Math.max(0, invocations - 1);
+}
+
+function countCall([test, ...others]: readonly RunnerTest[]): number | undefined {
+  if (test === undefined || test.concurrent || others.length > 0) return undefined;
+  const history = readHistory(test);
+  const attempt = `${countRetries(test)} ${test.result?.repeatCount}`;
+  if (history.attempt !== attempt) Object.assign(history, { attempt, callCount: 0 });
+  return history.callCount++;
+}
+
+function locate(stack: string): string {
+  return JSON.stringify(parseFrames(stack).filter(isUserFrame));
+}
+
+function isSameCall(one: Call, other: Call): boolean {
+  const areCounted = one.index !== undefined && other.index !== undefined;
+  return areCounted ? one.index === other.index : one.location === other.location;
+}
