@@ -117,7 +117,7 @@ it.each<readonly [string, Partial<ExploreOptions>, (redis: Redis, shared: Redis)
   ],
   [
     'a lost update beside a Promise.all',
-    {},
+    { schedules: 40, sharesMemory: false },
     (redis, shared) => Promise.all([count(redis), shared.incr('calls')]).then(() => {}),
   ],
   [

@@ -80,7 +80,7 @@ describe('a per-time-window counter behind a lock that makes a caller sleep', ()
     return vi.spyOn(console, 'warn').mockImplementation(() => {}).mock.calls;
   };
 
-  it.each([...BOUNDARIES, ['10:00:00', 1_000, 1_000], ['10:00:30', 1_000, 1_000]])(
+  it.each([...BOUNDARIES, ['10:00:00', 1_000, 1_000], ['10:00:30', 1_000, 1_000]] as const)(
     'passes the default check without a warning (clock %s, window %i ms, sleep %i ms)',
     async (time, windowMs, sleepMs) => {
       travelTo(`2031-12-31T${time}Z`);
