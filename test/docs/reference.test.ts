@@ -71,6 +71,7 @@ const NOT_VARIABLES = new Set([
   'TIDELOCK_SLOW_JOB',
   'TIDELOCK_CLOCK',
   'TIDELOCK_RESTORE',
+  'TIDELOCK_NOT_AWAITED',
 ]);
 
 function variablesIn(source: string): readonly string[] {
