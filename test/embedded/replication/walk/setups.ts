@@ -91,6 +91,8 @@ function withProcesses({ programs, without = [], ...setup }: Lineup): Setup {
 const MODULE_COMMANDS = /^(JSON\.|V)/;
 /** The last digit of a stored distance can differ (see docs/embedded/differences.md). */
 const STORED_DISTANCES = / STOREDIST/;
+/** Redis doesn't propagate a BITFIELD that creates or extends its string, if all of its writes overflow. */
+const FAILING_BITFIELDS = /^BITFIELD .* FAIL /;
 /** After a crash, a Redis master resumes from the snapshot that FLUSHALL saved, with an offset from before the command. */
 const FLUSHALL = /^FLUSHALL/;
 /** A lagging Redis 8.8 replica deletes a field that has expired by its own clock, even if its master has saved it in time. */
@@ -103,7 +105,7 @@ function withRealServer(compat: CompatServer, server: ServerName, ...avoided: Re
     compat,
     server,
     without: UNSAFE_STEPS,
-    avoids: matching(MODULE_COMMANDS, STORED_DISTANCES, FLUSHALL, ...avoided),
+    avoids: matching(MODULE_COMMANDS, STORED_DISTANCES, FAILING_BITFIELDS, FLUSHALL, ...avoided),
   };
   return {
     [compat]: withProcesses({ ...lineup, programs: ['tidelock', server, 'tidelock', server] }),
