@@ -24,6 +24,7 @@ import type { ServerIdentity } from '../observe/server-identity.ts';
 import type { Stats } from '../observe/stats.ts';
 import type { Config } from '../parameter/config.ts';
 import type { Log } from '../parameter/log.ts';
+import type { AofSync } from '../port/aof-sync.ts';
 import type { ClusterMembership } from '../port/cluster-membership.ts';
 import type { Lazy } from '../port/lazy.ts';
 import type { Persistence } from '../port/persistence.ts';
@@ -72,6 +73,7 @@ export interface Server {
   allowsNoscriptCommands: boolean;
   readonly memory: MemoryGuard;
   readonly limits: MemoryLimits;
+  readonly logSync: AofSync;
 
   readonly clients: Clients;
   readonly stall: { readonly isActive: boolean; run(work: () => void): void };
