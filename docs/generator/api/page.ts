@@ -111,7 +111,7 @@ export const API_PAGES: readonly ApiPage[] = [
       AssumptionName CheckedRun CheckedViolation ClientDoor CompletePlan CompleteReplay EnginePool
       ExploreFinding FastCheckApi Finding GuaranteeResult GuaranteeTally History JudgedRun JudgedViolation
       KnownLibrary LabEvent LibraryTally LinkTarget NodeTarget PortContext PortDoor Progress PromiseName PromiseResult PromiseTally
-      Replay ReplayCommand RunHeader Safeguards ShrinkResult StillFails StoryLine Tally TestRunner
+      ClientOverrides Replay ReplayCommand RunHeader Safeguards ShrinkResult StillFails StoryLine Tally TestRunner
       WithDuration WithStartTime
     `,
     main: [

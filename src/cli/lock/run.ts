@@ -55,6 +55,7 @@ export async function runLocked(
   const locks = new QuorumLocks(
     servers.map(({ instance }) => instance),
     toRedlockOptions(options),
+    {},
     { api: 'command' },
   );
   // Handle the signals from the start, because the kernel doesn't deliver unhandled ones to process 1.

@@ -181,7 +181,7 @@ export class Operation implements RetryPolicy {
   #isStalled(verdicts: readonly ServerVerdict[]): boolean {
     const count = (...kinds: readonly string[]) => verdicts.filter(({ kind }) => kinds.includes(kind)).length;
     const silent = count('timed-out', 'unanswered');
-    return silent > 0 && silent + count('granted', 'released') >= this.#quorum.locks.quorum.votes;
+    return silent > 0 && isQuorum(this.#quorum, silent + count('granted', 'released'));
   }
 
   get #areClientsClosed(): boolean {
@@ -316,7 +316,7 @@ export class Operation implements RetryPolicy {
       const replies = verdicts.map(
         (each): ServerVerdict => (each.kind === 'gone' ? { ...each, kind: 'released' } : each),
       );
-      if (replies.filter(({ kind }) => kind === 'released').length >= quorum.votes) {
+      if (isQuorum(quorum, replies.filter(({ kind }) => kind === 'released').length)) {
         const attempts = [...this.#failedAttempts, this.#emitVoteErrors(replies)];
         return { attempts: attempts.map((stats) => Promise.resolve(stats)), start };
       }

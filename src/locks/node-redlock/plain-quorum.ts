@@ -11,6 +11,7 @@ import { currentConnection } from '../../client/transport/connection.ts';
 import { rawTransport } from '../../client/transport/raw.ts';
 import { createEvaluate } from '../../client/transport/sender.ts';
 import { keysOf, type ResourceKeys, SlotRecordKeys } from '../redlock/core/key.ts';
+import { blocksQuorum, isQuorum } from '../redlock/core/quorum.ts';
 import {
   type Claim,
   lockKeyOnlyExtendRequest,
@@ -42,9 +43,9 @@ import {
   areClientsClosed,
   areClientsReconnecting,
   closedVerdicts,
-  type Safeguards,
 } from '../redlock/voting/quorum-context.ts';
 import { RoundRunner } from '../redlock/voting/round-runner.ts';
+import type { Safeguards } from '../redlock/voting/safeguards.ts';
 import { verdictOf } from '../redlock/voting/verdict.ts';
 import type { Client } from './error.ts';
 import { type Lock as DropInLock, parseLockValue } from './lock.ts';
@@ -97,14 +98,14 @@ export class PlainQuorum {
         ...(world !== undefined && { world }),
         ...options,
       },
+      safeguardOverrides,
       {
         api: 'drop-in',
+        layout: { naming: 'plain', database: db },
         failsFast: false,
         keyPrefix: this.#keyPrefix,
         scripts: withUrgentReleases(loadScripts()),
-        ...safeguardOverrides,
       },
-      { naming: 'plain', database: db },
     );
     this.shardCheck = new ShardCheck(this.locks.context);
     this.#lastOptions = {
@@ -190,7 +191,7 @@ export class PlainQuorum {
     const { batchers, quorum, settings, cancellations } = context;
     const request = this.#createHarmlessRequest(resources);
     const [replied, rejected] = [new Set<number>(), new Map<number, Error>()];
-    const isDecided = () => replied.size >= quorum.votes || rejected.size > quorum.mayBeSilent;
+    const isDecided = () => isQuorum(quorum, replied.size) || blocksQuorum(quorum, rejected.size);
     let wake = () => {};
     const waker = {
       onWake: (callback: () => void) => {
@@ -219,7 +220,7 @@ export class PlainQuorum {
       if (checks % CHECKS_PER_RESEND === 0) for (const batcher of batchers) batcher.send(request, onAnswer);
       await sleep(settings.world, CLOSED_CHECK_INTERVAL_MS, cancellations.forSignal(undefined), waker);
     }
-    if (replied.size >= quorum.votes) return undefined;
+    if (isQuorum(quorum, replied.size)) return undefined;
     return closedVerdicts(context, listVerdicts({ kind: 'unanswered' }));
   }
 

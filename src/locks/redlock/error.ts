@@ -1,6 +1,7 @@
 /** The errors for a lock that can't be acquired or is no longer held. They carry each instance's reply. */
 
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
+import { isQuorum } from './core/quorum.ts';
 import { describeVote } from './failure/describe-vote.ts';
 import { type BlockingHolder, describeBlockingHolder } from './failure/holder.ts';
 import type { Verdict } from './failure/verdict.ts';
@@ -182,7 +183,10 @@ interface Refusal {
 export function isContended({ reason, verdicts, quorum, isSplit }: Omit<Refusal, 'resources'>): boolean {
   if (isSplit === true) return false;
   if (reason === 'queued' || reason === 'behind') return true;
-  return verdicts.some(({ kind }) => kind === 'held') && verdicts.filter(isHealthyVerdict).length >= quorum;
+  return (
+    verdicts.some(({ kind }) => kind === 'held') &&
+    isQuorum({ votes: quorum }, verdicts.filter(isHealthyVerdict).length)
+  );
 }
 
 export function isHealthyVerdict({ kind }: Verdict): boolean {

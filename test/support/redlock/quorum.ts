@@ -12,7 +12,7 @@ import type { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { RestartOptions } from '../../../src/embedded/engine/fault-option.ts';
 import type { RedlockOptions } from '../../../src/locks/redlock/option.ts';
 import { QuorumLocks } from '../../../src/locks/redlock/quorum-locks.ts';
-import type { Safeguards } from '../../../src/locks/redlock/voting/quorum-context.ts';
+import type { Safeguards } from '../../../src/locks/redlock/voting/safeguards.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { createCachingEngine } from '../compile-cache.ts';
 

@@ -75,6 +75,11 @@ export function isQuorum({ votes }: Pick<Quorum, 'votes'>, count: number): boole
   return count >= votes;
 }
 
+/** Whether too few instances are left for a quorum if this many fail or refuse. */
+export function blocksQuorum({ mayBeSilent }: Pick<Quorum, 'mayBeSilent'>, count: number): boolean {
+  return count > mayBeSilent;
+}
+
 /**
  * Returns how many other instances must be read to be sure that they overlap every earlier quorum. With n instances and
  * a quorum of q, that is n − q + 1.

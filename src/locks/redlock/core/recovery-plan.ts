@@ -24,7 +24,7 @@
  */
 import { isError } from '../../../base/error.ts';
 import { textOf } from '../../../client/normalise-reply.ts';
-import { type Quorum, recoveryReadCountOf } from './quorum.ts';
+import { isQuorum, type Quorum, recoveryReadCountOf } from './quorum.ts';
 import { findField, findNumber } from './reply.ts';
 import { tokenFromClock } from './token-clock.ts';
 
@@ -142,7 +142,7 @@ function highestRecoveredToken(states: readonly RecordState[], view: RecoveryInp
   const count = (kind: RecordState['kind']) => states.filter((state) => state.kind === kind).length;
   const isEnough =
     count('voting') >= recoveryReadCountOf(view.quorum) ||
-    count('voting') + count('unrecovered') >= view.quorum.votes;
+    isQuorum(view.quorum, count('voting') + count('unrecovered'));
   return isEnough ? Math.max(...states.map((state) => ('high' in state ? state.high : 0))) : undefined;
 }
 

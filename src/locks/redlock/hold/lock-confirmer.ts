@@ -6,6 +6,7 @@
 
 import type { Link } from '../../../base/structs/linked-list.ts';
 import type { Timer } from '../../../base/world.ts';
+import { isQuorum } from '../core/quorum.ts';
 import { graceEndIn, parseExtensionVote, type Vote } from '../core/vote.ts';
 import type { Verdict } from '../error.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
@@ -86,7 +87,7 @@ export class LockConfirmer implements WatchedLock {
         verdicts[index] = { instance: batcher.instance.name, ...vote };
         this.#notifyWatcher(index, vote, graceEndIn(answer));
         // Until a quorum of instances reports that they no longer have the lock, no other client can acquire it.
-        const isLost = verdicts.filter(({ kind }) => kind === 'lost').length >= quorum.votes;
+        const isLost = isQuorum(quorum, verdicts.filter(({ kind }) => kind === 'lost').length);
         // A renewal outdates the earlier answers, because those instances may have got a copy since.
         if (isLost && deadline.lease === polledLease) this.#lock.markLost(verdicts);
         onAnswer?.(index);

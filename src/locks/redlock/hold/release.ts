@@ -104,14 +104,14 @@ class ClaimRelease implements TimedOperation {
   }
 
   #maxWaitMs(): number {
-    const { settings, safeguards } = this.#context;
+    const { settings, profile } = this.#context;
     const { isLockValid, nowMs } = this.#params;
     const isFree = this.#freeInstancesNeeded <= 0;
     const expected = this.#awaitedHealth().filter((health) => health.mayAnswer());
     if (!isLockValid || expected.length < (isFree ? this.#confirmationsNeeded : this.#freeInstancesNeeded))
       return 0;
     if (expected.some((health) => health.isBusyAheadOf(nowMs))) return Number.POSITIVE_INFINITY;
-    return replyTimeoutMs(settings, safeguards.failsFast || isFree ? 0 : undefined);
+    return replyTimeoutMs(settings, profile.failsFast || isFree ? 0 : undefined);
   }
 
   #onAnswer(answer: unknown, index: number): void {

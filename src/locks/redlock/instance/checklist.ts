@@ -115,7 +115,7 @@ const ITEMS: readonly Item[] = [
 export function createChecklist(
   { restart, quarantineNewServers }: RedlockOptions,
   instances: readonly Instance[],
-  api: Api = 'main',
+  api: Api,
 ): Checklist | undefined {
   if (restart === 'nothing') return undefined;
   const serverNames = instances.map(({ name }) => name).sort();

@@ -54,7 +54,7 @@ export interface BatcherOptions extends ProbeListeners, HealthOptions {
   readonly limits?: Limits;
   /** See `Safeguards.slots`. */
   readonly slots?: readonly number[] | undefined;
-  /** See `Safeguards.keyPrefix`. */
+  /** See `ApiProfile.keyPrefix`. */
   readonly keyPrefix?: string | undefined;
   readonly layout: KeyLayout;
   readonly callPrefixes: CallPrefixLookup;

@@ -28,7 +28,7 @@ export interface HealthOptions {
   /** The instance timeout. */
   readonly timeoutMs: number;
   readonly spareAfterMs: number;
-  /** See `Safeguards.failsFast`. */
+  /** See `ApiProfile.failsFast`. */
   readonly failsFast: boolean;
 }
 

@@ -10,7 +10,7 @@
 
 import { keysOf, type ResourceKeys } from '../core/key.ts';
 import type { NewValue } from '../core/lock-value.ts';
-import { isQuorum } from '../core/quorum.ts';
+import { isQuorum, type Quorum } from '../core/quorum.ts';
 import { findNumber, hasKeyword } from '../core/reply.ts';
 import { type QueueAction, queueRequest, type Request } from '../core/request.ts';
 import { runQuery, toVerdicts } from '../voting/ask-quorum.ts';
@@ -121,9 +121,10 @@ export class FairKind extends ExclusiveKind {
       this.caller.splitVotes.allowRechecks(CHECKS_AFTER_TICKET_RACE);
       positions = await this.#enqueue();
     }
-    const { votes } = this.context.quorum;
+    const { quorum } = this.context;
     const isFirst =
-      positions.length < votes || positions.filter(({ aheadCount }) => aheadCount === 0).length >= votes;
+      !isQuorum(quorum, positions.length) ||
+      isQuorum(quorum, positions.filter(({ aheadCount }) => aheadCount === 0).length);
     this.#firstInQueueSinceMs = isFirst ? nowMs : undefined;
     return isFirst;
   }
@@ -156,7 +157,7 @@ export class FairKind extends ExclusiveKind {
       maxReplyWaitMs: caller.remainingReplyWaitMs(sinceMs),
       cancellation: caller.cancellation,
       parse: parsePosition,
-      isEnough: (positions) => isTurnDecided(positions, context.quorum.votes),
+      isEnough: (positions) => isTurnDecided(positions, context.quorum),
     });
     this.#unansweredSinceMs = isQuorum(context.quorum, answers.length) ? undefined : sinceMs;
     if (this.#unansweredSinceMs === undefined || caller.timeUntilDeadlineMs(sinceMs) > 0) return answers;
@@ -170,9 +171,9 @@ export class FairKind extends ExclusiveKind {
  * Returns true once a quorum says that the caller is first in the queue, or a quorum says that it isn't. Until then,
  * the caller waits for the remaining instances, so that one stale instance doesn't hold it back.
  */
-function isTurnDecided(positions: readonly QueuePosition[], votes: number): boolean {
+function isTurnDecided(positions: readonly QueuePosition[], quorum: Quorum): boolean {
   const first = positions.filter(({ aheadCount }) => aheadCount === 0).length;
-  return first >= votes || positions.length - first >= votes;
+  return isQuorum(quorum, first) || isQuorum(quorum, positions.length - first);
 }
 
 function parsePosition(answer: unknown): QueuePosition | undefined {

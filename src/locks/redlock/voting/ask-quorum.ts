@@ -1,4 +1,5 @@
 /** Sends a query that a quorum must answer, and keeps track of why instances have failed to. */
+import { isQuorum } from '../core/quorum.ts';
 import { parseVote, type Vote } from '../core/vote.ts';
 import { LockUnavailable, type Verdict } from '../error.ts';
 import { askAll, type BroadcastRequest } from './ask-all.ts';
@@ -46,7 +47,7 @@ export async function runQuery<Answer>(
       else answered.add(instance);
       return answer;
     },
-    isEnough: (all) => all.length >= quorum.votes && query.isEnough?.(all) === true,
+    isEnough: (all) => isQuorum(quorum, all.length) && query.isEnough?.(all) === true,
   });
   const timeout: Vote = { kind: 'timed-out', afterMs: Math.round(settings.world.monotonicMs() - startMs) };
   const failures = allInstances.map((index) =>
@@ -62,7 +63,7 @@ export async function askQuorum<Answer>(
 ): Promise<readonly Answer[]> {
   const quorum = context.quorum.votes;
   const { answers, failures } = await runQuery(context, query);
-  if (answers.length >= quorum) return answers;
+  if (isQuorum(context.quorum, answers.length)) return answers;
   const verdicts = toVerdicts(context, failures);
   throw new LockUnavailable({
     resources: [resource],

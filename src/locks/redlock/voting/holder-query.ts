@@ -1,7 +1,7 @@
 /** Asks a quorum who holds a lock. */
 
 import type { ResourceKeys } from '../core/key.ts';
-import type { Quorum } from '../core/quorum.ts';
+import { isQuorum, type Quorum } from '../core/quorum.ts';
 import { findField, findNumber, hasKeyword } from '../core/reply.ts';
 import { holderQueryRequest } from '../core/request.ts';
 import { extractLabel } from '../failure/holder.ts';
@@ -47,14 +47,17 @@ export async function findPossibleHolders(
 /** Returns the holders that have a quorum, or could have one with the instances that didn't reply, the likeliest first. */
 export function listPossibleHolders(
   sightings: readonly HolderReport[],
-  { instances, votes }: Quorum,
+  quorum: Quorum,
 ): readonly Exclude<HolderReport, 'free'>[] {
   const holders = sightings.filter((sighting) => sighting !== 'free');
   return holders
     .map((one) =>
       holders.filter((other) => (one.readers > 0 ? other.readers > 0 : other.value === one.value)),
     )
-    .filter((group, at) => group[0] === holders[at] && group.length + instances - sightings.length >= votes)
+    .filter(
+      (group, at) =>
+        group[0] === holders[at] && isQuorum(quorum, group.length + quorum.instances - sightings.length),
+    )
     .sort((a, b) => b.length - a.length)
     .map((group) => ({
       ...[...group].sort((a, b) => b.token - a.token)[0]!,

@@ -5,7 +5,7 @@
  * instances, so that their requests can be batched.
  */
 
-import type { Quorum } from '../core/quorum.ts';
+import { isQuorum, type Quorum } from '../core/quorum.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
 import type { EndOfTickQueue } from '../scheduling/end-of-tick-queue.ts';
 
@@ -50,7 +50,6 @@ export class InstanceSelector {
   }
 
   #selectFrom(first: number): readonly number[] {
-    const { votes } = this.#quorum;
     const asked: number[] = [];
     let counted = 0;
     for (let step = 0; step < this.#batchers.length; step++) {
@@ -59,12 +58,12 @@ export class InstanceSelector {
       // An unhealthy instance doesn't count towards the quorum, but is tried from time to time.
       if (!health.isPreferred) {
         if (health.takeRetry()) asked.push(index);
-      } else if (counted < votes) {
+      } else if (!isQuorum(this.#quorum, counted)) {
         counted++;
         asked.push(index);
       }
     }
-    return counted < votes ? this.#allInstances : asked;
+    return isQuorum(this.#quorum, counted) ? asked : this.#allInstances;
   }
 }
 

@@ -4,6 +4,7 @@
  * If an instance grants the lock too late to be used, that grant must be released too. If a release is already in
  * flight to that instance, a new one is sent only if the one in flight fails or times out.
  */
+import { blocksQuorum } from '../core/quorum.ts';
 import { type Claim, type Request, releaseRequest } from '../core/request.ts';
 import { countReleased } from '../failure/release-vote.ts';
 import { instanceTimeoutOf } from '../option.ts';
@@ -36,8 +37,7 @@ export class PendingReleases {
 
   /** Whether a quorum of instances has no release in flight, which a new request for the lock could overtake. */
   get isAnsweredByQuorum(): boolean {
-    const { instances, votes } = this.#context.quorum;
-    return instances - this.#sentAtMs.filter((atMs) => atMs !== undefined).length >= votes;
+    return !blocksQuorum(this.#context.quorum, this.#sentAtMs.filter((atMs) => atMs !== undefined).length);
   }
 
   /** Calls `wake` when a reply makes `isAnsweredByQuorum` true. Returns a function that unregisters it. */

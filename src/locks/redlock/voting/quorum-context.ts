@@ -1,18 +1,16 @@
 /** The state that all locks of one Redlock share: settings, quorum size, instance connections and token hints. */
 
 import type { Instance } from '../../../client/instance.ts';
-import type { RoundSafeguards } from '../core/ballot.ts';
+import type { ApiProfile } from '../api-profile.ts';
 import { type CallPrefixOptions, createCallPrefixes } from '../core/call-prefix.ts';
 import type { KeyLayout } from '../core/key.ts';
 import { LockValues } from '../core/lock-value.ts';
-import { type Quorum, quorumOf } from '../core/quorum.ts';
+import { blocksQuorum, type Quorum, quorumOf } from '../core/quorum.ts';
 import { ReplyTags } from '../core/reply-tag.ts';
-import { FAILOVER_OVERLAP_MS, type RestartPolicy, restartPolicyOf } from '../core/restart-check.ts';
-import { loadScripts, type Scripts } from '../core/script.ts';
+import { type RestartPolicy, restartPolicyOf } from '../core/restart-check.ts';
 import type { Verdict } from '../error.ts';
 import { TokenHints } from '../fence/token-hint.ts';
-import { type Api, createChecklist } from '../instance/checklist.ts';
-import { DEFAULT_LIMITS, type Limits } from '../instance/limit.ts';
+import { createChecklist } from '../instance/checklist.ts';
 import { type BatcherOptions, RequestBatcher } from '../instance/request-batcher.ts';
 import { RequestMerger } from '../instance/request-merger.ts';
 import { instanceTimeoutOf, type RedlockOptions, resolveSettings, type Settings } from '../option.ts';
@@ -23,32 +21,7 @@ import { Throttle } from '../scheduling/throttle.ts';
 import { EventReporter } from '../telemetry/event-reporter.ts';
 import { InstanceSelector } from './instance-selector.ts';
 import { OverlapCheck } from './overlap-check.ts';
-
-/** The safety measures of the locks, which tests turn off or scale to short TTLs. */
-export interface Safeguards extends RoundSafeguards {
-  /** How long a replaced master may keep accepting writes. */
-  readonly overlapMs: number;
-  /** Whether holders confirm their locks in the background, and reclaim them during a grace period. */
-  readonly reasserts: boolean;
-  /**
-   * Whether a request gives up at once if the client is known to be disconnected, and a release after a second. The drop-in
-   * waits for up to ten seconds instead, because the redlock package never gives up a request that its client has queued.
-   */
-  readonly failsFast: boolean;
-  /** The Lua scripts, which tests can replace with broken versions. */
-  readonly scripts: Scripts;
-  /** @internal */
-  readonly limits: Limits;
-  /** The hash slots that are checked after data loss in a cluster; by default, all. The model checker has two. */
-  readonly slots?: readonly number[];
-  /** The clients' own key prefix. It decides the hash slot of a key without a hash tag, which only the drop-in has. */
-  readonly keyPrefix?: string;
-  /**
-   * The API whose options the warnings name.
-   * @internal
-   */
-  readonly api?: Api;
-}
+import { type Safeguards, safeguardsOf } from './safeguards.ts';
 
 /** Each scan of `inspect` names a thousand keys, so other requests shouldn't have to queue behind more than a few. */
 const MAX_INSPECTIONS = 16;
@@ -77,6 +50,7 @@ export interface QuorumContext {
   readonly values: LockValues;
   readonly tokenHints: TokenHints;
   readonly reporter: EventReporter;
+  readonly profile: ApiProfile;
   readonly safeguards: Safeguards;
   readonly restartPolicy: RestartPolicy;
 }
@@ -85,9 +59,9 @@ export interface QuorumContext {
 export function buildContext(
   instances: readonly Instance[],
   options: RedlockOptions,
-  without: Partial<Safeguards>,
+  { profile, without }: { readonly profile: ApiProfile; readonly without: Partial<Safeguards> },
   forBatchers: Required<Pick<BatcherOptions, 'onReconnect' | 'onGracePeriod'>> &
-    Pick<BatcherOptions, 'layout' | 'isInUse' | 'onReachable'>,
+    Pick<BatcherOptions, 'isInUse' | 'onReachable'>,
 ): QuorumContext {
   const settings = resolveSettings(options);
   const quorum = quorumOf(instances.length, options.tolerate, options.quorum);
@@ -100,21 +74,21 @@ export function buildContext(
   const sharedTimer = new SharedTimer(settings.world);
   const endOfTurn = new EndOfTickQueue((callback) => settings.world.defer(callback));
   const { spareAfterMs } = settings;
-  const prefixOptions = prefixOptionsOf(settings, forBatchers.layout, restartPolicy);
+  const prefixOptions = prefixOptionsOf(settings, profile.layout, restartPolicy);
   const callPrefixes = createCallPrefixes(prefixOptions, 'PUBLISH');
   const clusterCallPrefixes = createCallPrefixes(prefixOptions, 'SPUBLISH');
   const values = new LockValues(settings.world, settings.processLabel, { hasSingleServer: isAlone });
   const tags = new ReplyTags(values.clientId);
   const batchers = instances.map((instance, instanceIndex) => {
     return new RequestBatcher(instance, {
-      scripts: safeguards.scripts,
+      ...profile,
+      scripts: safeguards.scripts ?? profile.scripts,
       tags,
       limits: safeguards.limits,
       slots: safeguards.slots,
-      keyPrefix: safeguards.keyPrefix,
       restartPolicy,
       setup: String(settings.protectedTtlMs),
-      checklist: createChecklist(options, instances, safeguards.api),
+      checklist: createChecklist(options, instances, profile.api),
       ...forBatchers,
       callPrefixes: instance.isCluster === true ? clusterCallPrefixes : callPrefixes,
       prefix: settings.prefix,
@@ -122,14 +96,13 @@ export function buildContext(
       sharedTimer,
       timeoutMs: instanceTimeoutOf(settings, settings.ttlMs),
       spareAfterMs,
-      failsFast: safeguards.failsFast,
       instanceIndex,
       endOfTick,
       endOfTurn,
       merger,
     });
   });
-  const isStalled = () => batchers.filter(({ health }) => health.isStalled).length > quorum.mayBeSilent;
+  const isStalled = () => blocksQuorum(quorum, batchers.filter(({ health }) => health.isStalled).length);
   return withOverlapCheck({
     settings,
     quorum,
@@ -147,6 +120,7 @@ export function buildContext(
     values,
     tokenHints: new TokenHints(settings.world),
     reporter: new EventReporter(settings.telemetry, settings.world),
+    profile,
     safeguards,
     restartPolicy,
   });
@@ -170,18 +144,6 @@ function prefixOptionsOf(
   return { layout, restartPolicy, counterIdleMs, tombstoneMs, diskTimeoutMs };
 }
 
-function safeguardsOf({ protectedTtlMs }: Settings, without: Partial<Safeguards>): Safeguards {
-  const switches = { validity: true, drift: true, releaseOnAll: true, reasserts: true, failsFast: true };
-  return {
-    ...switches,
-    overlapMs: FAILOVER_OVERLAP_MS,
-    protectedTtlMs,
-    scripts: loadScripts(),
-    limits: DEFAULT_LIMITS,
-    ...without,
-  };
-}
-
 /** Passes the batched requests to the clients, so that a command that the caller sends next, such as QUIT, can't overtake them. */
 export function flushRequests({ batchers }: QuorumContext): void {
   for (const batcher of batchers) batcher.flush();
@@ -189,14 +151,14 @@ export function flushRequests({ batchers }: QuorumContext): void {
 
 /** Whether so many clients are closed that no call can succeed. */
 export function areClientsClosed({ batchers, quorum }: QuorumContext): boolean {
-  return batchers.filter(({ instance }) => instance.isClosed?.() === true).length > quorum.mayBeSilent;
+  return blocksQuorum(quorum, batchers.filter(({ instance }) => instance.isClosed?.() === true).length);
 }
 
 /** Whether so many clients are reconnecting that no call can succeed until they are back. */
 export function areClientsReconnecting({ batchers, quorum }: QuorumContext): boolean {
   let count = 0;
   for (let i = 0; i < batchers.length; i++) if (batchers[i]!.health.isReconnecting) count++;
-  return count > quorum.mayBeSilent;
+  return blocksQuorum(quorum, count);
 }
 
 /** Returns how often the clients have reconnected, in total. */

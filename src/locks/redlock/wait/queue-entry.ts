@@ -7,8 +7,10 @@
  * for example because a message was lost or instances chose different waiters, the caller sends a new request with a new
  * lock value. That request takes over any grants that were made to the previous value.
  */
+
 import type { Timer } from '../../../base/world.ts';
 import type { ResourceKeys } from '../core/key.ts';
+import { isQuorum } from '../core/quorum.ts';
 import {
   leaveQueueRequest,
   type NewClaim,
@@ -211,7 +213,7 @@ export class QueueEntry {
     tokenHints.recordToken(grant.token);
     this.grants.set(instance, grant);
     this.#isOffered = true;
-    if (this.grants.size >= quorum.votes) wake();
+    if (isQuorum(quorum, this.grants.size)) wake();
     else this.#timer ??= settings.world.setTimer(wake, HAND_OVER_QUORUM_TIMEOUT_MS);
   }
 

@@ -2,8 +2,10 @@
  * A subscription to one release channel on all instances. A failed or lost subscription is retried, and the listeners
  * are then told to check the lock, because they may have missed a message.
  */
+
 import type { Timer } from '../../../base/world.ts';
 import type { Unsubscribe } from '../../../client/instance.ts';
+import { isQuorum } from '../core/quorum.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 
@@ -52,7 +54,7 @@ export class ReleaseChannel {
 
   /** Whether a quorum has confirmed the subscription. */
   get isOpen(): boolean {
-    return this.#unsubscribes.size >= this.#context.quorum.votes;
+    return isQuorum(this.#context.quorum, this.#unsubscribes.size);
   }
 
   isConfirmedBy(instance: number): boolean {

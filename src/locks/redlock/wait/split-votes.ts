@@ -6,7 +6,7 @@
  *
  * A *rival* is the lock value that a server names when it refuses. It belongs either to the holder or to another contender.
  */
-import { isQuorum, type Quorum } from '../core/quorum.ts';
+import { blocksQuorum, isQuorum, type Quorum } from '../core/quorum.ts';
 import { isContended, type Verdict } from '../error.ts';
 import { instanceTimeoutOf } from '../option.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
@@ -71,7 +71,7 @@ export class SplitVotes {
    */
   needsMoreAnswers({ rivalValues: { length }, expectsAnswer }: RoundRunner): boolean {
     const { quorum, settings } = this.#context;
-    return length > 0 && length <= quorum.mayBeSilent && expectsAnswer && settings.world.isManual !== true;
+    return length > 0 && !blocksQuorum(quorum, length) && expectsAnswer && settings.world.isManual !== true;
   }
 
   /** Whether the round only asked the wrong instances: one refused, another failed, and nothing was granted. */
@@ -122,7 +122,7 @@ export class SplitVotes {
         (countOf(verdicts, 'lost') > 0 || (isQuorum(quorum, grants) && !runner.round.hasExceededBudget))
       );
     const isOutage = !isContended({ reason: 'refused', verdicts, quorum: quorum.votes });
-    if (grants === 0 && (rivals.length > quorum.mayBeSilent || isOutage)) return false;
+    if (grants === 0 && (blocksQuorum(quorum, rivals.length) || isOutage)) return false;
     return !hasRivalWithQuorum(quorum, rivals) && !this.#hasLastingRival(runner);
   }
 

@@ -6,7 +6,7 @@ import { runOnce } from '../../../locks/redlock/job/run-once.ts';
 import type { Lock } from '../../../locks/redlock/lock.ts';
 import type { LockOptions, RedlockOptions } from '../../../locks/redlock/option.ts';
 import { QuorumLocks } from '../../../locks/redlock/quorum-locks.ts';
-import type { Safeguards } from '../../../locks/redlock/voting/quorum-context.ts';
+import type { Safeguards } from '../../../locks/redlock/voting/safeguards.ts';
 import type { AcquireRequest, LockKeyReader, LockLibrary, PortAdapter, PortContext } from './adapter.ts';
 
 /** Options for {@link tidelockAdapter}. */
@@ -26,13 +26,21 @@ export interface TidelockOptions {
    */
   readonly sharing?: boolean;
   /** Safeguards to turn off, for mutation tests which check that the lab notices. */
-  readonly without?: Partial<Safeguards>;
+  readonly without?: Partial<Safeguards & ClientOverrides>;
   /**
    * The library's name in reports and replay tokens.
    *
    * @defaultValue `'tidelock'`
    */
   readonly name?: string;
+}
+
+/** The ways in which the drop-in's locks differ, which a test can also switch. */
+interface ClientOverrides {
+  /** Whether a request gives up at once if the client is known to be disconnected. */
+  readonly failsFast: boolean;
+  /** The clients' own key prefix. */
+  readonly keyPrefix: string;
 }
 
 /** `maxTtlMs` as a multiple of the plan's TTL. An instance that has lost data is quarantined for `maxTtlMs`. */
@@ -60,6 +68,7 @@ export function tidelockAdapter({
   without,
   name = 'tidelock',
 }: TidelockOptions = {}): PortAdapter {
+  const { failsFast = true, keyPrefix, ...safeguards } = without ?? {};
   return {
     name,
     // Each permit has its own sequence of fencing tokens, so a semaphore as a whole is not fenced.
@@ -79,7 +88,12 @@ export function tidelockAdapter({
         ...locks,
       };
       return wrapLibrary(
-        new QuorumLocks(instances, options, { overlapMs: FAILOVER_GRACE_TTLS * ttlMs, ...without }),
+        new QuorumLocks(
+          instances,
+          options,
+          { overlapMs: FAILOVER_GRACE_TTLS * ttlMs, ...safeguards },
+          { failsFast, keyPrefix },
+        ),
         kind,
         kind === undefined && !sharing,
       );

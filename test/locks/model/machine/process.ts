@@ -7,7 +7,7 @@ import { slotOf } from '../../../../src/client/hash-slot.ts';
 import type { Instance } from '../../../../src/client/instance.ts';
 import { createEvaluateOnDisk, withSingleConnection } from '../../../../src/client/wait-aof.ts';
 import { FAILOVER_OVERLAP_MS } from '../../../../src/locks/redlock/core/restart-check.ts';
-import type { Safeguards } from '../../../../src/locks/redlock/voting/quorum-context.ts';
+import type { Safeguards } from '../../../../src/locks/redlock/voting/safeguards.ts';
 import type { RedlockOptions } from '../../../../src/redlock.ts';
 import { tagReply, takesTag } from '../../../support/redlock/reply-tag.ts';
 import { ClientMonitor } from '../../invariant/client.ts';

@@ -4,7 +4,7 @@ import { Election } from '../../../../src/locks/redlock/job/election.ts';
 import { forceRelease } from '../../../../src/locks/redlock/job/inspect.ts';
 import { runOnce } from '../../../../src/locks/redlock/job/run-once.ts';
 import { QuorumLocks } from '../../../../src/locks/redlock/quorum-locks.ts';
-import type { Safeguards } from '../../../../src/locks/redlock/voting/quorum-context.ts';
+import type { Safeguards } from '../../../../src/locks/redlock/voting/safeguards.ts';
 import { type Lock, type LockUnavailable, Redlock, type RedlockOptions } from '../../../../src/redlock.ts';
 import { RELEASES } from '../../redlock/released/index.ts';
 import { Application, CANCELLED, type Clock, DONE, type Handle, SKIPPED } from './application.ts';

@@ -1,6 +1,7 @@
 /** A grant that arrives too late to be used must be released, or it would block the lock until it expires. */
 import { describe, expect, it, vi } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
+import { resolveProfile } from '../../../../src/locks/redlock/api-profile.ts';
 import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
 import { PendingReleases } from '../../../../src/locks/redlock/voting/pending-releases.ts';
 import { buildContext } from '../../../../src/locks/redlock/voting/quorum-context.ts';
@@ -13,8 +14,8 @@ function startRelease({ wasAcquireResent = false } = {}) {
   const context = buildContext(
     [{ name: 'instance', evaluate: () => new Promise(() => {}) }],
     { world, instanceTimeoutMs: INSTANCE_TIMEOUT_MS },
-    {},
-    { layout: { naming: 'prefixed' }, onReconnect: () => {}, onGracePeriod: () => {} },
+    { profile: resolveProfile({}), without: {} },
+    { onReconnect: () => {}, onGracePeriod: () => {} },
   );
   const send = vi.spyOn(context.batchers[0]!, 'send').mockImplementation(() => {});
   const releases = new PendingReleases(context, { resources: [keysOf('lock:', 'a')], value: 'me' }, 10_000);

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
+import { resolveProfile } from '../../../../src/locks/redlock/api-profile.ts';
 import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
 import type { NewValue } from '../../../../src/locks/redlock/core/lock-value.ts';
 import { acquireRequest } from '../../../../src/locks/redlock/core/request.ts';
@@ -34,8 +35,8 @@ async function openRunner(instancesToAsk: readonly number[]) {
   const context = buildContext(
     instances,
     { world: new ManualWorld(), clockRateBound: 0 },
-    {},
-    { layout: { naming: 'prefixed' }, onReconnect: () => {}, onGracePeriod: () => {} },
+    { profile: resolveProfile({}), without: {} },
+    { onReconnect: () => {}, onGracePeriod: () => {} },
   );
   const claim = { resources: [keysOf('lock:', 'a')], value: 'me' as NewValue };
   const runner = new RoundRunner(context, {
