@@ -200,12 +200,18 @@ export class Monitor {
 
   /**
    * Detects a manual switch of roles with FAILOVER or REPLICAOF, and returns the new master. That is the former replica
-   * from which the old master now replicates. Returns undefined if there was no such switch.
+   * from which the old master now replicates, directly or through others. Returns undefined if there was no such switch.
    */
   get #manuallyPromotedMaster(): WatchedServer | undefined {
-    const { master } = this;
-    if (master.role === 'master' || master.master === undefined) return undefined;
-    return this.#reachableReplicas().find((server) => server === master.master && server.role === 'master');
+    if (this.master.role === 'master') return undefined;
+    const { servers } = this.sharedState;
+    let above: WatchedServer | undefined = this.master;
+    // The bound ends a cycle of replicas.
+    for (let hops = 0; above?.role === 'replica' && hops < servers.length; hops++) {
+      const next: Endpoint | undefined = above.master;
+      above = servers.find((server) => server === next);
+    }
+    return this.#reachableReplicas().find((server) => server === above && server.role === 'master');
   }
 
   /**
