@@ -2,8 +2,8 @@
  * Counts the votes of one round against the clock. A won Ballot is the only source of a lease: deadline.ts accepts
  * nothing else.
  *
- * In most rounds a quorum grants the same fencing token. Counting those grants takes a tenth as many calls as the
- * reducer in round.ts, so the reducer only takes over when anything else happens, or when a caller needs the details.
+ * The reducer in round.ts defines the result. In most rounds a quorum grants the same fencing token, which `EqualGrants` counts
+ * faster: with 64 locks at once, using only the reducer took 5 to 9% more CPU time. A ballot has one of the two at a time.
  */
 import type { World } from '../../../base/world.ts';
 import { isQuorum, type Quorum } from './quorum.ts';
@@ -60,6 +60,36 @@ export function driftAllowanceMs({ safeguards, settings }: BallotRules, ttlMs: n
   return safeguards.drift ? driftMs(ttlMs, settings.clockRateBound) : 0;
 }
 
+/** The state of a round in which nothing has arrived but grants of one token. It equals the reducer's after the same votes. */
+class EqualGrants {
+  phase: Round['phase'] = 'voting';
+  /** 0 until the round is won. */
+  token = 0;
+  readonly instances: number[] = [];
+  #grantedToken = 0;
+
+  accepts(instance: number, token: number): boolean {
+    if (this.instances.length === 0) return true;
+    return this.phase !== 'released' && token === this.#grantedToken && !this.instances.includes(instance);
+  }
+
+  add(instance: number, token: number, wins: boolean): void {
+    this.#grantedToken = token;
+    this.instances.push(instance);
+    if (!wins) return;
+    this.phase = 'won';
+    this.token = token;
+  }
+
+  replayInto(initial: Round): Round {
+    const vote: Vote = { kind: 'granted', token: this.#grantedToken };
+    let round = initial;
+    for (const instance of this.instances)
+      [round] = stepRound(round, { kind: 'vote', instance, vote, elapsedMs: 0 });
+    return this.phase === 'released' ? stepRound(round, { kind: 'release' })[0] : round;
+  }
+}
+
 export class Ballot {
   /** The round must be won within this time. */
   readonly budgetMs: number;
@@ -68,11 +98,7 @@ export class Ballot {
   readonly #rules: BallotRules;
   readonly #params: BallotParams;
   #lease: Lease;
-  /** The instances that granted `#token` before the reducer took over. */
-  readonly #grantingInstances: number[] = [];
-  #token = 0;
-  #isLockReleased = false;
-  #round: Round | undefined;
+  #tally: EqualGrants | Round = new EqualGrants();
 
   /** Starts the lease, so create the ballot before the first request is sent. */
   constructor(rules: BallotRules, params: BallotParams) {
@@ -104,45 +130,42 @@ export class Ballot {
   }
 
   get phase(): Round['phase'] {
-    if (this.#round !== undefined) return this.#round.phase;
-    if (!isQuorum(this.#rules.quorum, this.#grantingInstances.length)) return 'voting';
-    return this.#isLockReleased ? 'released' : 'won';
+    return this.#tally.phase;
   }
 
   /** The fencing token, or 0 until a quorum of instances has granted the lock. */
   get token(): number {
-    return this.#round?.token ?? (this.phase === 'voting' ? 0 : this.#token);
+    return this.#tally.token;
   }
 
   /** The reducer's state if it has taken over. Otherwise nothing but equal grants has arrived. */
   get roundIfStarted(): Round | undefined {
-    return this.#round;
+    return this.#tally instanceof EqualGrants ? undefined : this.#tally;
   }
 
   /** Whether every instance that was asked has granted the lock, and no request is left in flight. */
   get isUnanimous(): boolean {
-    return this.#round === undefined && this.#grantingInstances.length === this.#params.instancesToAsk.length;
+    return (
+      this.#tally instanceof EqualGrants &&
+      this.#tally.instances.length === this.#params.instancesToAsk.length
+    );
   }
 
-  /** The reducer's state. Reading it ends the fast path. */
-  get round(): Round {
-    this.#round ??= this.#replayVotesIntoRound();
-    return this.#round;
+  /** Lets the reducer take over, if it hasn't yet, and returns its state. */
+  startReducer(): Round {
+    if (this.#tally instanceof EqualGrants) this.#tally = this.#tally.replayInto(this.#createRound());
+    return this.#tally;
   }
 
   /** Counts an instance's answer to the round's request. */
   countVote(instance: number, vote: Vote): readonly RoundEffect[] {
-    const granted = this.#grantingInstances;
-    const isEqualGrant =
-      vote.kind === 'granted' &&
-      (granted.length === 0 || (vote.token === this.#token && !granted.includes(instance)));
-    if (isEqualGrant && this.#round === undefined && !this.#isLockReleased) {
-      const isLast = this.phase === 'voting' && isQuorum(this.#rules.quorum, granted.length + 1);
-      if (isLast) this.tookMs = this.elapsedMs;
-      if (!isLast || this.tookMs < this.budgetMs) {
-        this.#token = vote.token;
-        granted.push(instance);
-        return isLast ? DECIDE_EFFECTS : NO_EFFECTS;
+    const tally = this.#tally;
+    if (tally instanceof EqualGrants && vote.kind === 'granted' && tally.accepts(instance, vote.token)) {
+      const wins = tally.phase === 'voting' && isQuorum(this.#rules.quorum, tally.instances.length + 1);
+      if (wins) this.tookMs = this.elapsedMs;
+      if (!wins || this.tookMs < this.budgetMs) {
+        tally.add(instance, vote.token, wins);
+        return wins ? DECIDE_EFFECTS : NO_EFFECTS;
       }
     }
     return this.step({ kind: 'vote', instance, vote, elapsedMs: this.elapsedMs });
@@ -155,16 +178,16 @@ export class Ballot {
 
   /** Applies an event. Only votes can win a round, and those come through `countVote` and `countTokenRaiseVote`. */
   step(event: RoundEvent): readonly RoundEffect[] {
-    const [round, effects] = stepRound(this.round, event);
-    this.#round = round;
+    const [round, effects] = stepRound(this.startReducer(), event);
+    this.#tally = round;
     if (effects[0]?.kind === 'decide') this.tookMs = this.elapsedMs;
     return effects;
   }
 
   /** Records that the lock of a won round has been released, so that grants that arrive from now on are released too. */
   onLockReleased(): void {
-    this.#isLockReleased = true;
-    if (this.#round !== undefined) this.step({ kind: 'release' });
+    if (this.#tally instanceof EqualGrants && this.#tally.phase === 'won') this.#tally.phase = 'released';
+    else this.step({ kind: 'release' });
   }
 
   /**
@@ -177,7 +200,8 @@ export class Ballot {
     grants: ReadonlyMap<number, HandOver>,
     permit?: Pick<Claim, 'resources' | 'slot'>,
   ): Ballot | undefined {
-    const { instanceStates } = this.round;
+    const round = this.startReducer();
+    const { instanceStates } = round;
     const own = [...grants].filter(
       ([, { value, token, slot }]) => value === this.claim.value && slot === permit?.slot && token > 0,
     );
@@ -187,7 +211,7 @@ export class Ballot {
     const ballot = new Ballot(this.#rules, {
       ...this.#params,
       request,
-      instancesToAsk: askedInstances(this.round),
+      instancesToAsk: askedInstances(round),
     });
     const { lease } = ballot;
     const waitedMs = Math.min(...same.map(([, grant]) => grant.waitedMs));
@@ -201,24 +225,17 @@ export class Ballot {
     for (const [instance, { token }] of same) ballot.countVote(instance, { kind: 'granted', token });
     if (ballot.phase !== 'won') return undefined;
     for (const [instance, state] of instanceStates.entries())
-      if (state.kind === 'against' && !ballot.#grantingInstances.includes(instance))
+      if (state.kind === 'against' && !same.some(([granter]) => granter === instance))
         ballot.countVote(instance, state.vote);
     return ballot;
   }
 
-  #replayVotesIntoRound(): Round {
+  #createRound(): Round {
     const { safeguards, quorum } = this.#rules;
     const { instances, votes } = quorum;
     const releases = safeguards.releaseOnAll ? 'all' : 'granted';
     const releaseOnLoss = this.#params.request.isAcquisition ? releases : 'nothing';
-    let round = createRound(
-      { instances, votes, budgetMs: this.budgetMs, releaseOnLoss },
-      this.#spareInstances(),
-    );
-    const vote: Vote = { kind: 'granted', token: this.#token };
-    for (const instance of this.#grantingInstances)
-      [round] = stepRound(round, { kind: 'vote', instance, vote, elapsedMs: 0 });
-    return this.#isLockReleased ? stepRound(round, { kind: 'release' })[0] : round;
+    return createRound({ instances, votes, budgetMs: this.budgetMs, releaseOnLoss }, this.#spareInstances());
   }
 
   #spareInstances(): readonly number[] {

@@ -1,7 +1,6 @@
 /** The state that all locks of one Redlock share: settings, quorum size, instance connections and token hints. */
 
 import type { Instance } from '../../../client/instance.ts';
-import type { ApiProfile } from '../api-profile.ts';
 import { type CallPrefixOptions, createCallPrefixes } from '../core/call-prefix.ts';
 import type { KeyLayout } from '../core/key.ts';
 import { LockValues } from '../core/lock-value.ts';
@@ -19,6 +18,7 @@ import { EndOfTickQueue } from '../scheduling/end-of-tick-queue.ts';
 import { SharedTimer } from '../scheduling/shared-timer.ts';
 import { Throttle } from '../scheduling/throttle.ts';
 import { EventReporter } from '../telemetry/event-reporter.ts';
+import type { ApiProfile } from './api-profile.ts';
 import { InstanceSelector } from './instance-selector.ts';
 import { OverlapCheck } from './overlap-check.ts';
 import { type Safeguards, safeguardsOf } from './safeguards.ts';

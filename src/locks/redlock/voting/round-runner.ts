@@ -133,8 +133,9 @@ export class RoundRunner implements Grant, TimedOperation, GrantOwner {
     return this.ballot.lease;
   }
 
+  /** Reading it ends the ballot's fast path. */
   get round(): Round {
-    return this.ballot.round;
+    return this.ballot.startReducer();
   }
 
   get tookMs(): number {
