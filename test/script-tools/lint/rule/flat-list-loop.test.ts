@@ -23,6 +23,8 @@ it.each([
   "if string.sub(k, 1, 4) == 'item' then return v end",
   'if tonumber(k) < tonumber(ARGV[1]) then return v end',
   'table.insert(out, k)',
+  'out[#out + 1] = k',
+  "redis.call('HDEL', KEYS[1], tostring(k))",
   "local last last = k redis.call('HDEL', KEYS[1], last)",
   'out[k] = v if out.owner then return 1 end',
 ])('reports a loop with %s', (body) => {
@@ -39,6 +41,9 @@ it.each([
   `if k < #reply then ${COPY} end`,
   'table.insert(out, k, v)',
   'out[k] = v',
+  'out[v] = k',
+  'if tonumber(k) % 2 == 1 then table.insert(out, v) end',
+  'redis.log(redis.LOG_DEBUG, tostring(k))',
   "local i = k if i % 2 == 1 then redis.call('ZADD', KEYS[2], i, v) end",
   'if k == tonumber(ARGV[1]) then return v end',
   "redis.log(redis.LOG_DEBUG, k .. ': ' .. v)",
@@ -67,10 +72,22 @@ it.each([
   loop("redis.call('ZRANGE', KEYS[1], 0, -1)", COPY),
   loop("redis.call('HKEYS', KEYS[1])", COPY),
   loop('cjson.decode(ARGV[1])', COPY),
+  loop("redis.call('HSCAN', KEYS[1], 0, 'NOVALUES')[2]", COPY),
+  loop("redis.call('HMGET', KEYS[1], 'a', 'withscores')", COPY),
+  `local out = {} for k, v in pairs(${HGETALL}) do out[k] = tonumber(v) or v end return cjson.encode(out)`,
+  `local r = ${HGETALL} for i = 1, #r, 2 do r[r[i]] = r[i + 1] r[i], r[i + 1] = nil, nil end for k, v in pairs(r) do ${COPY} end`,
   `redis.setresp(3) ${loop("redis.call('ZPOPMIN', KEYS[1], 5)", 'table.insert(out, k)')}`,
   `local reply = ${HGETALL} reply = { name = reply[2] } for k, v in pairs(reply) do ${COPY} end`,
 ])('accepts %s', (source) => {
   expect(messagesFor(source)).toEqual([]);
+});
+
+it('reports a loop that builds a map for cjson.encode, which then returns an array', () => {
+  const source = `local out = {} for k, v in pairs(${HGETALL}) do out[k] = v end return cjson.encode(out)`;
+  const engine = new Engine();
+  engine.call('HSET', 'hash', 'field', 'value');
+  expect(engine.call('EVAL', source, 1, 'hash')).toBe('["field","value"]');
+  expect(messagesFor(source)).toHaveLength(1);
 });
 
 it('is off unless you give it a severity', () => {
