@@ -37,8 +37,9 @@ function checkPassword(
   { user, password }: ServerUrl,
   { source, authWarning }: UrlContext,
 ): string | undefined {
+  // Without a password, Redis logs you in as the user `default`.
   if (password === undefined)
-    return user === undefined || process.env.REDISCLI_AUTH
+    return (user ?? 'default') === 'default' || process.env.REDISCLI_AUTH
       ? undefined
       : `the user name in ${source} is ignored, because there is no password. Put the password in REDISCLI_AUTH.`;
   if (authWarning === false || source === 'REDIS_URL') return undefined;

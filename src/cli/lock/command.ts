@@ -126,7 +126,7 @@ export function addLocksCommand(program: Command): void {
 export function addPauseLocksCommand(program: Command): void {
   const command = program
     .command('pause-locks')
-    .summary('Announce a move on the Redis that takes over')
+    .summary('Stop a server from granting new locks for a while')
     .description(
       "Make a server grant no new locks for a while, because it is about to take over from another Redis whose locks it doesn't know. Run this on the new server before every switch, including a redeployment with a new URL and a rollback, and after you have copied any data to it.\n\nHolders can still renew and reclaim their locks. A grace period follows the pause. Clients with restart: 'nothing' ignore both, and a cluster can't be paused.",
     )

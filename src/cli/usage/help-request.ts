@@ -6,10 +6,18 @@ import { findOption } from './find-option.ts';
 export function checkHelpRequest(command: Command): void {
   const { args } = command;
   if (!args.includes('-h') || args.includes('--help') || findOption(command, '-h')) return;
-  const values = args.slice(args.indexOf('-h') + 1).filter((arg) => !arg.startsWith('-'));
+  // In `-h --ttl 5s`, the value belongs to another option.
+  const values = args.filter(
+    (arg, index) =>
+      index > args.indexOf('-h') && !arg.startsWith('-') && !expectsValue(command, args[index - 1]),
+  );
   if (isSubcommandPath(command, values)) return;
   const advice = findOption(command, '--url') ? ' To choose a server, write --url redis://host:port.' : '';
   command.error(`error: nothing was run, because -h asks for the help, and takes no value.${advice}`);
+}
+
+function expectsValue(command: Command, argument = ''): boolean {
+  return !argument.includes('=') && findOption(command, argument)?.required === true;
 }
 
 /** True for no names, and for those in `tidelock -h lab run`. */

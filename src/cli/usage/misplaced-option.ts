@@ -1,4 +1,5 @@
 /** Finds tidelock's options after a script or a command, which receives them instead. */
+import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { usageOf } from './declaration.ts';
 import { findOption, withoutValue } from './find-option.ts';
@@ -9,19 +10,13 @@ const SHARED_FLAGS: ReadonlySet<string> = new Set(
     .split(' ')
     .map((name) => `--${name}`),
 );
-/** redis-cli accepts these after `--eval script.lua`, so they aren't meant as keys. */
-const FLAGS_AFTER_SCRIPT: ReadonlySet<string> = new Set([
-  '-h',
-  '-p',
-  '-s',
-  '-u',
-  '-a',
-  '-n',
-  '--url',
-  '--help',
-  '--',
-]);
-const URL_OPTION_PATTERN = /^(?:--url[= ]|-u ?)(?:rediss?(?:\+sentinel)?|unix):\/\//i;
+/** Options have a clear receiver after these words, as in `npm test -- --strict` and `npx c8 --lines 80 mocha`. */
+const RECEIVERS: ReadonlySet<string> = new Set(['--', 'tidelock', 'c8', 'nyc']);
+/** These name a server or ask for the help, even in a subcommand that has no such option. */
+const FLAGS_AFTER_SCRIPT: ReadonlySet<string> = new Set(['-h', '-u', '--url', '--help']);
+/** redis-cli accepts these after `--eval script.lua`, so they aren't meant as keys. After the comma, they are data. */
+const FLAGS_AMONG_KEYS: ReadonlySet<string> = new Set(['-p', '-s', '-a', '-n', '--']);
+const URL_OPTION_PATTERN = /^(?:--url=|-u)(?:rediss?(?:\+sentinel)?|unix):\/\//i;
 
 /**
  * Returns a warning for the first misplaced option, or exits with an error. A `--` before the script or the command
@@ -51,24 +46,31 @@ function findArgumentBeforeOperands(
 }
 
 function findAfterScript(command: Command, args: readonly string[]): string | undefined {
-  const namesServer = args.some((each, index) => URL_OPTION_PATTERN.test(`${each} ${args[index + 1]}`));
+  const namesServer = args.some((each, index) =>
+    URL_OPTION_PATTERN.test(each === '--url' || each === '-u' ? `--url=${args[index + 1]}` : each),
+  );
   // Obeying the option would turn a dry run into a write to a real server.
   if (namesServer && findOption(command, '--url') && command.getOptionValue('url') === undefined)
     command.error(
       'error: nothing was run, because --url comes after the script, which would then run on a temporary server. Put --url before the script. If it is an argument of the script, put -- before the script.',
     );
-  return args.find((each) => findOption(command, each) || FLAGS_AFTER_SCRIPT.has(withoutValue(each)));
+  const comma = args.includes(',') ? args.indexOf(',') : args.length;
+  return args.find(
+    (each, index) =>
+      findOption(command, each) ||
+      FLAGS_AFTER_SCRIPT.has(withoutValue(each)) ||
+      (index < comma && FLAGS_AMONG_KEYS.has(each)),
+  );
 }
 
 /** Skips short options, because every program has its own `-p` or `-t`. */
-function findAfterCommand(command: Command, [program, ...args]: readonly string[]): string | undefined {
+function findAfterCommand(command: Command, [program = '', ...args]: readonly string[]): string | undefined {
   const refused = args.find((each) => isRefused(command, each));
   if (refused !== undefined)
     command.error(
       `error: '${withoutValue(refused)}' could be meant for tidelock or for ${program}. Put tidelock's options first, then --, then the command.`,
     );
-  // The options in `npm test -- --strict` and `npx tidelock exec --redirect` have a clear receiver.
-  const end = [program, ...args].findIndex((each) => each === '--' || each === 'tidelock');
+  const end = [program, ...args].findIndex((each) => RECEIVERS.has(basename(each)));
   return args
     .slice(0, end < 0 ? undefined : end)
     .filter((each, index) => each.startsWith('--') && !repeatsOwnOption(command, each, args[index + 1]))

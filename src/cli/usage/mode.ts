@@ -21,6 +21,7 @@ function listIgnored(command: Command, mode: Mode): readonly string[] {
     .filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
     .flatMap(({ long }) => long ?? []);
   if ('ignores' in mode) return given.filter((flag) => mode.ignores.includes(flag));
-  const operands = command.args.slice(0, 1).map((first) => `"${first}"`);
+  // Don't quote the operand, because it may contain a password.
+  const operands = command.args.length > 0 ? [`the ${command.registeredArguments[0]?.name()}`] : [];
   return [...given.filter((flag) => !mode.usesOnly.includes(flag)), ...operands];
 }

@@ -28,7 +28,7 @@ export function checkFirstOperand({ args, registeredArguments: [first] }: Comman
 
 function checkText(command: Command, { long = '' }: Option, text: string): string | undefined {
   if (text === '' && !usageOf(command).mayBeEmpty?.includes(long))
-    return `the value of ${long} is empty. ${UNSET_VARIABLE_ADVICE} Otherwise, leave the option out.`;
+    return `the value of ${long} is empty. ${UNSET_VARIABLE_ADVICE} Otherwise, pass a value or leave the option out.`;
   const isOwnArgument = text === '--' || findOption(command, text) !== undefined;
   if (!isOwnArgument || command.parent?.args.includes(`${long}=${text}`)) return undefined;
   return `${long} takes the next argument, ${withoutValue(text)}, as its value. ${UNSET_VARIABLE_ADVICE} Otherwise, write ${long}=VALUE.`;

@@ -43,6 +43,7 @@ it.each<[string, Context]>([
   ['redis://a?family=4&db=0', {}],
   ['redis://a/0', { ignoresDatabaseBecause: 'of this' }],
   ['unix:///a.sock', {}],
+  ['redis://default:@a', { source: 'REDIS_URL' }],
   ['redis://:what?db=2@a', { authWarning: false }],
   ['rediss://app:secret@a?connectTimeout=5', { source: 'REDIS_URL' }],
 ])('is silent about %s with %j', (text, context) => {

@@ -149,6 +149,9 @@ it.each([
   ['coverage --lines 80 npm test --lines 100', '--lines is passed to the command'],
   ['lock job backup --wait-for-disk', '--wait-for-disk is passed to the command'],
   ['eval a.lua key -h cache -p 6379', '-h is passed to the script'],
+  ['eval a.lua key -p 6380 , 1', '-p is passed to the script'],
+  ['eval a.lua key , 1 -h cache', '-h is passed to the script'],
+  ['race a.mjs --order ab -n 5', '--schedules is ignored, because --order'],
   ['eval a.lua -- key', '-- is passed to the script, and tidelock ignores it. Remove it'],
   ['eval a.lua , --url https://example.com', '--url is passed to the script'],
   ['eval --url redis://a a.lua , --url redis://b', '--url is passed to the script'],
@@ -167,10 +170,10 @@ it.each([
   ['debug --compat redis-8.0 npm test', 'TIDELOCK_COMPAT'],
   ['debug --script limit a.lua', '--script is ignored, because you passed a script'],
   ['profile --redirect -', '--redirect is ignored, because you passed a script'],
-  ['debug --port 7000 --dap -- a.lua', '--port and "a.lua" are ignored, because with --dap'],
-  ['fuzz --strict --debug 1 -- npm test', '--strict and "npm" are ignored, because --debug'],
+  ['debug --port 7000 --dap -- a.lua', '--port and the target are ignored, because with --dap'],
+  ['fuzz --strict --debug 1 -- npm test', '--strict and the command are ignored, because --debug'],
   ['fuzz --play 1 --all', '--all is ignored, because --play'],
-  ['play --last a.lua', '"a.lua" is ignored, because --last'],
+  ['play --last a.lua', 'the target is ignored, because --last'],
   ['play --data dump.rdb "#1.abc"', '--data is ignored, because a link'],
   ['coverage --per-file npm test', '--per-file is ignored, because there is no threshold'],
   ['coverage -r text -o out npm test', '--reports-dir is ignored'],
@@ -188,6 +191,8 @@ it.each([
   ['eval a.lua -uredis://a', 'Put --url before the script'],
   ['lock job -h cache -- backup', 'To choose a server, write --url'],
   ['lock job -h -- backup', 'takes no value'],
+  ['lock job -h --ttl 5s -- backup', 'takes no value'],
+  ['lock job -h --ttl=5s backup', 'takes no value'],
   ['-h cache lock job -- backup', 'takes no value'],
   ['-h lock job -- backup', 'takes no value'],
   ['lock job rsync -nv a b', "'-nv' could be meant for tidelock or for rsync"],
@@ -198,16 +203,24 @@ it.each([
   expect([runs, code, stderr[0]]).toEqual([false, 1, expect.stringContaining(text)]);
 });
 
-it.each(['-h', '-h lock', '-h lab run', 'lab -h run', 'lock job -h', 'lock -h --quiet', 'lock --help job'])(
-  'shows the help for %s',
-  async (line) => {
-    expect(await parseCommandLine(line)).toEqual({ ...SILENT_RUN, runs: false });
-  },
-);
+it.each([
+  '-h',
+  '-h lock',
+  '-h lab run',
+  'lab -h run',
+  'lock job -h',
+  'lock -h --quiet',
+  'lock job -h --url redis://a',
+  'lock --help job',
+])('shows the help for %s', async (line) => {
+  expect(await parseCommandLine(line)).toEqual({ ...SILENT_RUN, runs: false });
+});
 
 it.each([
   'eval a.lua 1 key',
   'eval a.lua "" , -5 "" redis://a',
+  'eval a.lua key , -n -s -a -p --',
+  'eval a.lua key , "-u redis://a"',
   'eval -- a.lua , --url redis://a',
   'eval --url redis://a --url redis://a a.lua',
   'eval --cacert ca.pem --url rediss://a a.lua',
@@ -222,6 +235,9 @@ it.each([
   'lint a.lua -- --all',
   'coverage npm test -- --lines 100',
   'coverage npx tidelock exec --redirect -- npm test',
+  'coverage node_modules/.bin/tidelock exec --redirect npm test',
+  'coverage c8 --lines 80 mocha',
+  'coverage npx nyc --check-coverage --per-file mocha',
   'portable --url redis://a ./app --url redis://a',
   'coverage npx mocha -r setup.js -x',
   'exec npx vitest --config vitest.config.ts --help',
@@ -240,6 +256,8 @@ it.each([
   'exec --master-name --requirepass=hunter22 npm test',
   'eval a.lua --url redis://:hunter22@a',
   'debug a.lua --url=redis://:hunter22@a',
+  'play --last redis://:hunter22@a',
+  'fuzz --debug 1 redis://:hunter22@a',
 ])('keeps the password out of its message about %s', async (line) => {
   const { stderr } = await parseCommandLine(line);
   expect(stderr).not.toEqual([]);
