@@ -20,14 +20,20 @@ const HEADINGS = {
 const NAMES = Object.keys(HEADINGS) as (keyof Setup)[];
 
 function describeValues(column: keyof Setup): readonly string[] {
-  return Object.values(COLUMNS[column]).map((value) => (typeof value === 'string' ? value : value.title));
+  return Object.entries(COLUMNS[column]).map(([name, value]) => {
+    if (typeof value !== 'string') return value.title;
+    // The tables below use the events' short names.
+    return column === 'event' && !value.includes(`\`${name}\``) ? `*${name}* (${value})` : value;
+  });
 }
 
 function cellOf(pattern: Pattern, column: keyof Setup): string {
   const listed: readonly string[] = pattern[column] ?? [];
   const others = Object.keys(COLUMNS[column]).filter((value) => !listed.includes(value));
   const format = (values: readonly string[]) =>
-    values.map((value) => (column === 'option' ? `\`${value}\`` : value)).join(', ');
+    values
+      .map((value) => (column === 'option' ? `\`${value.replace(/: (.+)/, ": '$1'")}\`` : value))
+      .join(', ');
   return listed.length > others.length + 2 ? `any but ${format(others)}` : format(listed);
 }
 

@@ -78,7 +78,7 @@ const OPTION_ALIASES: Readonly<Record<string, string>> = {
   limit: 'permits',
   keyPrefix: 'prefix',
   automaticExtensionThreshold:
-    'using() renews the lock automatically by the time half of its remaining time has passed',
+    'using() renews the lock automatically, while about half of its TTL is left',
 };
 
 /** @throws TypeError for an unknown option */
