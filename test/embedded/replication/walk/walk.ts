@@ -101,6 +101,11 @@ export class Walk {
     this.#steps.push(`${this.#steps.pop()}, ${detail}`);
   }
 
+  /** Makes the writes until the next quiet point stay in another database. */
+  switchDatabase(): void {
+    this.#scope = { db: this.dice.pick(DATABASES.filter((db) => db !== this.#scope.db)), selects: false };
+  }
+
   /** Sends random writes to every master. */
   write(count = WRITES_PER_BURST): Promise<void> {
     return this.#send((scope) => Array.from({ length: count }, () => this.#workload.next(scope)));

@@ -149,8 +149,14 @@ export class Chains implements Topology {
   /** A promotion gives a replica another replication ID, so that it needs a full sync. */
   async #resync(walk: Walk, member: Member): Promise<void> {
     await this.#follow(member, undefined);
+    walk.switchDatabase();
+    await walk.write();
     await this.#move(walk, member);
+    // If the link breaks before the first write, only the full sync tells the replica which database is selected.
+    const isCut = this.#dice.chance(0.5);
+    if (isCut) member.setLinked?.(false);
     await walk.write(25);
+    if (isCut) member.setLinked?.(true);
   }
 
   /** Splits off a second master, or else lets one of the masters follow another server. */
