@@ -1,6 +1,6 @@
 -- Requests exclusive locks. Each request gets all of its resources or none, and a refusal writes nothing (spec: acquire).
 -- "spec" here and in the other scripts names a function in test/locks/spec, which says what the script must do.
--- KEYS[1..2], ARGV[1..5]   as in part/record.lua
+-- KEYS[1..2], ARGV[1..5]   as in part/record.lua, which can make the whole reply `unchecked`
 -- KEYS[3..]   three for each resource, one request after another: the lock, its counter, and the value's tombstone
 -- ARGV[6..]   four for each request: number of resources; value, which identifies the holder; TTL, ms; smallest token
 -- Returns     the number of requests if each is granted with its smallest token; otherwise a line for each:

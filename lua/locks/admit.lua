@@ -6,8 +6,9 @@
 --                If the server has yet to join, the period first runs for as long as any client has asked (check.lua),
 --                unless an operator has ended it
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
--- ARGV[3..6]  the flags of inspect.lua; the step; the smallest value for `high`; and the step's marks, length in ms or time
--- Returns     `admitted`, or `unchanged` if the step wasn't applied
+-- ARGV[3..6]  the flags of inspect.lua; the step; the smallest value for `high`; and the step's marks, length in ms or time.
+--             Marks are separated by spaces. If the smallest value is 0, `bootstrap` starts `high` at the current time
+-- Returns     `admitted`, or `unchanged` if the step wasn't applied. `recover` may then have lengthened the grace period
 --- @include "part/head"
 --- @include "part/clock"
 --- @include "part/server-id"

@@ -1,7 +1,7 @@
--- Gives transferred locks to their new holders, with new tokens (spec: adopt). The sender's value is replaced, so only one
--- client can adopt a lock. The sender gets a tombstone that expires when its ticket would have, and that holds the new
--- `value|token`. It blocks the sender's delayed requests, and lets an undo restore the ticket with its TTL.
--- KEYS[1..2], ARGV[1..5]   as in part/record.lua
+-- Gives transferred locks to their new holders, with new tokens (spec: adopt). The sender's `value|token`, called its ticket, is
+-- replaced, so only one client can adopt a lock. The sender gets a tombstone that expires when its ticket would have, and that
+-- holds the new `value|token`. It blocks the sender's delayed requests, and lets an undo restore the ticket with its TTL.
+-- KEYS[1..2], ARGV[1..5]   as in part/record.lua, which can make the whole reply `unchecked`
 -- KEYS[3..]   for each request: three keys for each resource, as in acquire.lua; then the sender's tombstone for each
 -- ARGV[6..]   seven for each request: number of resources; new value; TTL, ms; the sender's value; the sender's token; the TTL
 --             of an undo's tombstone in ms, or 0 for none; and `adopt`, or `undo` for an adoption that got no quorum

@@ -3,12 +3,12 @@
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
 -- KEYS[2]      the client's witness key (part/witness.lua)
 -- KEYS[3]      a key that never exists, if the connection must not be in database 0
--- ARGV[3..]    the client's options and memory, as `name=value`: see check/client.lua
+-- ARGV[3..]    the client's options and memory, as `name=value`. Every name in check/client.lua is sent, even without a value
 -- Returns      one of these. A field that is empty or doesn't apply is left out:
 --   needs-database        the connection may be in database 0 after all
 --   needs-facts id= since=   the client must look up INFO and the server's settings, and ask again
 --   needs-slots           it must first check the hash slots that it knows
---   checked
+--   checked               without fields if the client doesn't use this record, and there was nothing to write. Otherwise:
 --     signs=              how scripts can detect a restart: `witness`, `id`, `both` or `none`
 --     id=, since=         the server's ID, and the record's date (check/record.lua)
 --     grace_left_ms=      the time left in the grace period

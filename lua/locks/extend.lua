@@ -10,6 +10,7 @@
 --   lost until_ms=             the value no longer holds all resources
 --   contested until_ms= why=   the server has granted a larger token, which may have been to an attempt that failed
 --   broken message
+--             If the server needs a check first, the whole reply is `unchecked`, although earlier requests may have been applied
 --- @include "part/record"
 --- @include "part/counter"
 --- @include "part/held"

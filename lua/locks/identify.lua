@@ -2,7 +2,7 @@
 -- Only the warnings of voting/overlap-check.ts depend on it.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
 -- ARGV[3]     a unique name for this request. The first one becomes the server's identity
--- ARGV[4]     the caller's list to store, or `none` to keep the stored one
+-- ARGV[4]     the caller's list to store, which is any string without spaces, or `none` to keep the stored one
 -- Returns     `identified identity= now_ms= previous_request= list=`, with the list as it was before this request (`-` if none);
 --             or `paused` during an announced move to this server, when the lists may safely differ
 --- @include "part/head"

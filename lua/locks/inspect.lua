@@ -7,7 +7,8 @@
 -- ARGV[3..4]  flags: `run-id` if marks contain the run ID, and `quorum` if there are other servers; and a unique name
 --             for this read
 -- Returns     one of:
---   voting high= marks=          the marks, separated by commas, are those of all servers with which this one started
+--   voting high= marks=          the marks, separated by commas, are those of all servers with which this one started.
+--                                It is `later` if the quorum started without it, and missing if no quorum has admitted it
 --   amnesiac now_ms= mark=       the server hasn't joined the quorum
 --   quarantined left_ms= high=   it is in a grace period, or needs one
 --   unrecovered until_ms= high=  that period is over, but admit.lua hasn't recovered the counters yet

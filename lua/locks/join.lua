@@ -1,5 +1,5 @@
 -- Copies exclusive locks that a quorum has already granted to this server, with their tokens (spec: copy).
--- KEYS[1..2], ARGV[1..5]   as in part/record.lua
+-- KEYS[1..2], ARGV[1..5]   as in part/record.lua, which can make the whole reply `unchecked`
 -- KEYS[3..]   three for each resource, as in acquire.lua
 -- ARGV[6..]   four for each request: number of resources; value; TTL, ms; token
 -- Returns     a line for each request, as acquire.lua. The client doesn't count it as a vote

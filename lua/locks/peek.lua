@@ -1,5 +1,5 @@
 -- Reads who holds locks (spec: peek).
--- KEYS[1..2], ARGV[1..5]   as in part/record.lua
+-- KEYS[1..2], ARGV[1..5]   as in part/record.lua, which can make the whole reply `unchecked`
 -- KEYS[3..]   two for each request: the lock and its counter
 -- Returns     a line for each request:
 --   holder value= token= left_ms= readers=   for a shared lock, the reader that stays longest and the latest token. A string

@@ -2,7 +2,7 @@
 -- all of its resources, because otherwise the next holder could already have the same token.
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
 -- KEYS[3..]   two for each resource, one request after another: the lock and its counter
--- ARGV[6..]   three for each request: number of resources; value; token
+-- ARGV[6..]   three for each request: number of resources; value; and the token, which is larger than the one granted here
 -- Returns     a line for each request: the token, `lost`, or `broken message`
 --- @include "part/record"
 --- @include "part/counter"

@@ -103,7 +103,7 @@ local function release(first, last, value, audience, forced_ms)
       -- Only peek.lua needed the readers' counter, unless they may have to reclaim their locks.
       if is_free and not may_reclaim then
         redis.call('DEL', counter)
-        -- If the writers raced for the lock instead, the closest one could win every time.
+        -- If the writers raced for the lock instead, the closest one could win every time. The even token 0 puts the queue first.
         is_free = not (notifies and hand_over(lock, queue, 0))
       end
     else

@@ -1,7 +1,7 @@
 -- Requests shared locks. Each request gets all of its resources or none (spec: share). A shared lock has the same key as
 -- an exclusive one, so the two exclude each other. A reader's token is larger than those of all earlier writers, and
--- smaller than those of all later ones.
--- KEYS[1..2], ARGV[1..5]   as in part/record.lua
+-- smaller than those of all later ones. Clients with `plain` names have no shared locks, and never call this script.
+-- KEYS[1..2], ARGV[1..5]   as in part/record.lua, which can make the whole reply `unchecked`
 -- KEYS[3..]   three for each resource, as in acquire.lua
 -- ARGV[6..]   five for each request: number of resources; value; TTL, ms; a token; and `acquire` to get a larger token than
 --             that, or `copy` to store a lock that a quorum has already granted with that token

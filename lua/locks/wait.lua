@@ -2,11 +2,11 @@
 --   With one resource, a release can then hand the lock over to the caller.
 --   A caller that has waited too long for several resources to be free at once gathers them. It reserves them in order, up to
 --   the first that is taken, and joins the queue of that one. The fixed order keeps two such callers from blocking each other.
--- KEYS[1..2], ARGV[1..5]   as in part/record.lua
+-- KEYS[1..2], ARGV[1..5]   as in part/record.lua, which can make the whole reply `unchecked`
 -- KEYS[3..]   for each request: three keys for each resource, as in acquire.lua; then the queue of each resource
 -- ARGV[6..]   eight for each request: number of resources; value; TTL, ms; smallest token; ticket; the waiter's name
 --             (part/inbox.lua); the value whose locks this request takes over, which is that of the waiter's previous request,
---             or of its reservations; and `acquire`, or `leave` to only leave the queues
+--             or of its reservations, or `-` at first; and `acquire`, or `leave` to only leave the queues
 -- Returns     a line for each request, as acquire.lua. Unless the waiter gathers, `held` has `hands_over=no` if the holder is
 --             tidelock 0.1 or the redlock package, whose releases ignore the queue, and `subscribed=no` if the waiter isn't
 --             subscribed here. A request that leaves gets `released`, and the number of entries removed

@@ -50,13 +50,13 @@ local function has_failed_back(server, record, client)
     or (has_seen_other(server, record, client) and knows_later_record)
 end
 
--- Returns `replaced` for a copy that may lack writes, `reloaded` for one that doesn't, `failback`, or nil. A record
+-- Returns `loaded` for a copy that may lack writes, `intact` for one that doesn't, `failback`, or nil. A record
 -- without `high` can be out of date too: the server may have joined the quorum after the snapshot.
 local function change_of(server, record, client)
   if record.is_missing or client.trusts_disk then
     return nil
   elseif was_loaded(server, record, client) then
-    return has_intact_aof(server, record) and 'reloaded' or 'replaced'
+    return has_intact_aof(server, record) and 'intact' or 'loaded'
   end
   return has_failed_back(server, record, client) and 'failback' or nil
 end

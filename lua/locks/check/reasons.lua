@@ -9,7 +9,7 @@ local function since_ready(server, record, client, delay_ms)
 end
 
 local function failover(server, _, client)
-  if server.change == 'replaced' and server.was_promoted then
+  if server.change == 'loaded' and server.was_promoted then
     return server.now + client.overlap_ms, 'promoted'
   end
 end
@@ -21,7 +21,7 @@ local function failback(server, _, client)
 end
 
 local function restart(server, record, client)
-  if server.change ~= 'replaced' then
+  if server.change ~= 'loaded' then
     return nil
   end
   local since_ms = since_ready(server, record, client, load_ms_of(server))
@@ -34,7 +34,7 @@ local function restart(server, record, client)
 end
 
 local function slow_restart(server, record, client)
-  if server.change == 'replaced' and client.distrusts_new then
+  if server.change == 'loaded' and client.distrusts_new then
     return since_ready(server, record, client, MAX_START_MS), 'restarted'
   end
 end

@@ -20,7 +20,7 @@
 -- checked:<policy>       `since` and `grace` as a client with that policy has last checked them
 -- begun                  present once a client of a quorum has admitted the server (admit.lua): `later` if the quorum
 --                        had started without it
--- mark                   present while no client has admitted it (inspect.lua)
+-- mark                   present while no client has admitted it (inspect.lua). It is `-` until that script writes one
 -- id, term, node         the process on which the data was last checked, its period as a master, and its cluster node
 -- token-id, token-term   the same for clients that trust the data, and only protect their tokens
 -- run                    the run ID, for clients of version 0.1

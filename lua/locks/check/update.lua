@@ -55,13 +55,14 @@ local function protect_tokens(server, record, client)
   set(record, 'id', record.previous_id == '' and server.id or record.id)
 end
 
--- Other clients may notice their lost connection much later, which must not start another grace period.
+-- Lists the client's previous server in `replaces`, because other clients may notice their lost connection much later, which
+-- must not start another grace period. After a restart, it also names the previous process in `former`, for operator/resume.lua.
 local function note_predecessor(server, record, client)
   local ended_ms, name = predecessor_of(server, record, client)
   if ended_ms then
     set(record, 'replaces', record.replaces == '' and name or name .. ' ' .. string.match(record.replaces, '^%S+ ?%S* ?%S*'))
   end
-  if server.change == 'replaced' then
+  if server.change == 'loaded' then
     set(record, 'former', record.previous_id ~= '' and string.sub(record.previous_id, 1, 12) or whole(record.since_ms or 0))
   end
 end

@@ -21,7 +21,8 @@ local function subscribers(one, other)
   end
 end
 
--- Returns the number of a permit. The queue is named after permit 0, so the number is where the two keys first differ.
+-- Returns the number of a permit. The queue is named after permit 0, so the number is where the two keys first differ,
+-- as in `lock:permit:12:{a}` and `lock:permit:0:wait:{a}`.
 local function slot_of(lock, queue)
   local at = 1
   while at < #lock and string.byte(lock, at) == string.byte(queue, at) do

@@ -13,7 +13,7 @@ local function holds(lock, value) -- tidelock: ignore unused-local
   return (tonumber(redis.call('ZSCORE', lock, value)) or 0) > now_ms()
 end
 
--- Makes a lock last for at least `ttl_ms`. It never shortens one, because requests can overtake each other.
+-- Makes a lock last for at least `ttl_ms`. It never shortens a TTL, because requests can overtake each other.
 local function lengthen(lock, value, ttl_ms, is_reader) -- tidelock: ignore unused-local
   local ends_ms = is_reader and now_ms() + ttl_ms
   if ends_ms and ends_ms > (tonumber(redis.call('ZSCORE', lock, value)) or 0) then

@@ -1,3 +1,4 @@
+-- A value identifies one attempt to get a lock. It has no spaces, and looks like `5f0c…-7@web-7:4211`, with a label after the `@`.
 -- How a lock is stored: an exclusive one as the string `value|token`, and a shared one as a sorted set of values, scored
 -- by their deadlines. The token 0 marks a reservation, which keeps others out until a waiter has asked for the lock.
 --- @include "clock"

@@ -1,5 +1,5 @@
 -- Reads the record, and sets `is_checked` if the data is still the data that check.lua saw (spec: isChecked). Otherwise a
--- script that depends on it answers `unchecked`, and the client runs check.lua and retries.
+-- script that depends on it answers the whole call with a single `unchecked`, and the client runs check.lua and retries.
 -- KEYS[2]   the client's witness key (witness.lua)
 -- ARGV[3]   how to detect a restart: `witness`; `id` or `token-id`, to also compare that field of the record with the
 --           server's ID; or `record` if the server offers neither

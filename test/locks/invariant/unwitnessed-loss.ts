@@ -7,6 +7,7 @@ import { formatCallId } from '../../../src/test-tools/lab/check/facts/run-facts.
 import type { Violation } from '../../../src/test-tools/lab/check/guarantee/violation.ts';
 import type { History } from '../../../src/test-tools/lab/history/history.ts';
 import { fieldOf } from '../model/machine/server.ts';
+import { decodeFields } from './call.ts';
 import type { ServerStep } from './server.ts';
 
 /** The fencing tokens that a server granted after it had lost its record, while only new processes had checked it. */
@@ -26,14 +27,14 @@ export class UnwitnessedLoss {
     const recordBefore = before.find(({ key }) => key === keys[0]);
     const recordAfter = after.find(({ key }) => key === keys[0]);
     const high = Number(fieldOf(recordAfter, 'high') ?? 0);
-    if (script === 'check' && args[4]?.includes('is_alone')) {
+    const { flags, last_since: rememberedSince } = decodeFields(script === 'check' ? args : []);
+    if (flags?.includes('is_alone')) {
       if (recordBefore === undefined && this.#hasHadRecord) {
         this.#current = { firstToken: high, lastToken: high };
         this.#periods.push(this.#current);
       }
       this.#hasHadRecord = true;
       // A witness ends the period even if check.lua overlooks the loss.
-      const rememberedSince = args[8];
       const isWitness = rememberedSince !== '' && rememberedSince !== fieldOf(recordBefore, 'since');
       if (isWitness || fieldOf(recordAfter, 'until') !== undefined) this.#current = undefined;
     }

@@ -68,7 +68,7 @@ function changeOf({ record, host }: Server, now: Observation, { last }: Knowledg
   if (isFresh === false || isReplaced) {
     const hasEveryWrite =
       now.isSynced && !now.wasPromoted && previousId !== undefined && now.witness?.aofId === previousId;
-    return hasEveryWrite && !record.until ? 'reloaded' : 'replaced';
+    return hasEveryWrite && !record.until ? 'intact' : 'loaded';
   }
   const wasPromotedAgain =
     record.term?.startsWith(`${now.id}/`) && now.secondId !== '' && now.term !== record.term;
@@ -152,7 +152,7 @@ function reasonsFor(server: Server, now: Observation, knowledge: Knowledge, chan
     const readyAtMs = hasJustReconnected ? nowMs : Math.min(nowMs, now.startedAtMs + startMs);
     return Math.max(now.startedAtMs, readyAtMs - Math.floor(graceMs / 2));
   };
-  const isReplaced = change === 'replaced';
+  const isReplaced = change === 'loaded';
   const wasPromotedSince =
     last?.nodeTerm !== undefined && now.secondId !== '' && last.nodeTerm !== `${now.node}:${now.term}`;
   const mayHaveResynced = now.seen?.wasPromoted === undefined || now.seen.hasReplicated;
@@ -299,7 +299,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
   if (why !== undefined && (isLengthened || change !== 'none')) advanceTokens(server);
   else if (client.isAlone && !hadJoined) advanceTokens(server);
   if (client.restart === 'disk' && hadJoined) protectTokens(server, now, false);
-  if (change === 'replaced') record.former = record.id || record.run || String(record.since ?? 0);
+  if (change === 'loaded') record.former = record.id || record.run || String(record.since ?? 0);
   if (change !== 'none') record.created = record.ended = undefined;
   else if (record.since === undefined && why === undefined) record.created = `${sinceMs} ${now.id}`;
   Object.assign(record, {
