@@ -49,7 +49,7 @@ export function bunInstance(client: BunClient, name: string): Instance {
   const evaluate = createEvaluate(rawTransport(send, () => connection.identify()));
   return {
     name,
-    showsResends: true,
+    showsResends: () => true,
     evaluate,
     evaluateOnDisk: createEvaluateOnDisk({
       withConnection: withSingleConnection({ evaluate, send }),

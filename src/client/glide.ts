@@ -19,6 +19,7 @@ import {
 } from './native-client.ts';
 import { replaceConnection } from './transport/connection.ts';
 import { createEvaluate } from './transport/sender.ts';
+import { hasLibraryMethod } from './transport/stock-method.ts';
 
 /** GLIDE declares this member as private. */
 interface GlideInternals {
@@ -49,7 +50,7 @@ export function glideInstance(client: GlideClient, name: string): Instance {
   return {
     name: address === undefined ? name : `${address.host}:${address.port ?? 6379}`,
     isCluster,
-    showsResends: !isCluster,
+    showsResends: () => !isCluster && hasLibraryMethod(client, 'customCommand'),
     host: () => addresses[0]?.host,
     evaluate: async (script, keys, args) => {
       const wrapped = identifying.get(script) ?? withIdentity(script);

@@ -194,7 +194,7 @@ export interface Instance {
    * may retry at any time.
    * @internal
    */
-  readonly showsResends?: boolean;
+  showsResends?(): boolean;
   /**
    * Set for a Sentinel client. `stays` means that it remains on a replaced master until that closes the connection.
    * @internal

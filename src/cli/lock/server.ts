@@ -66,7 +66,7 @@ export class LockServer {
     this.instance = {
       name: url.displayAddress,
       host: () => sentinels?.host ?? hostOf(url),
-      showsResends: true,
+      showsResends: () => true,
       evaluate,
       evaluateOnDisk: createEvaluateOnDisk({
         withConnection: withSingleConnection({

@@ -30,7 +30,7 @@ export function connectionInstance(connection: Connection, name: string): Instan
   const send = (request: readonly CommandArgument[]) => withTimeout(() => connection.send(request));
   return {
     name,
-    showsResends: true,
+    showsResends: () => true,
     evaluate: (script, keys, args) =>
       connection.isImmediate
         ? evaluateInEngine(engine, script, keys, args)
@@ -69,7 +69,7 @@ export function engineInstance(engine: EmbeddedEngine, name: string): Instance {
   const core = engine.core as Core;
   return {
     name,
-    showsResends: true,
+    showsResends: () => true,
     evaluate: (script, keys, args) => evaluateInEngine(engine, script, keys, args),
     subscribe: (channel, onMessage) => Promise.resolve(subscribe(core, channel, onMessage)),
     evaluateOnDisk: createEvaluateOnDisk({

@@ -9,12 +9,14 @@ import { subscriptionMethodsOf } from '../subscriber.ts';
 import { rejectCallbackClient } from '../transport/callback-client.ts';
 import { hasMethod } from '../transport/has-method.ts';
 import { createEvaluate } from '../transport/sender.ts';
+import { hasLibraryMethod } from '../transport/stock-method.ts';
 import { findBoundClient } from '../transport/wrapper.ts';
 import { selectedDatabaseOf, serverAddressOf } from './internals.ts';
 import { isClosed, OfflineRequests, watchOf } from './outage.ts';
 import { type SingleClient, singleServerMethodsOf } from './single-server.ts';
 import { clusterSubscriptionSource, type IoredisCluster, openProbeConnection } from './subscription.ts';
 import { ioredisTransport } from './transport.ts';
+import { createMethodChecks } from './wrapper.ts';
 
 /** A client with the `eval` and `evalsha` methods of ioredis, such as ioredis itself or iovalkey. */
 export interface EvalClient {
@@ -60,6 +62,8 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
   return {
     name: address,
     isCluster: client.isCluster === true,
+    showsResends: () =>
+      createMethodChecks(client).isStock('EVALSHA') && hasLibraryMethod(client, 'sendCommand', 'connect'),
     maxQueueMs: () => maxQueueMsOf(watched.options),
     isClosed: () => isClosed(watched),
     host: () => findHost(watched.nodes?.()[0] ?? watched),

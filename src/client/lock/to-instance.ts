@@ -130,12 +130,10 @@ function adaptNodeRedis(client: NodeRedisClient, name: string): Instance {
 function adaptIoredis(client: EvalClient, name: string): Instance {
   if (!hasMethod(client, 'on')) return { ...ioredisInstance(client, name), weakness: 'hidden-reconnects' };
   // A wrapper that replaces the methods may rewrite keys. Its restart records are then not those of the client.
-  const isForwarded = createMethodChecks(client).isForwarded('EVALSHA');
-  const owner = isForwarded ? findBoundClient(client) : client;
-  const adapt = () => ({ ...ioredisInstance(client, name), showsResends: isForwarded });
+  const owner = createMethodChecks(client).isForwarded('EVALSHA') ? findBoundClient(client) : client;
   return followSwaps(
     () => identityOf(client),
-    () => withConnectionWatch(owner, adapt(), ioredisWatchOf(client)),
+    () => withConnectionWatch(owner, ioredisInstance(client, name), ioredisWatchOf(client)),
   );
 }
 

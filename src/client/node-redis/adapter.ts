@@ -13,6 +13,7 @@ import { hasMethod } from '../transport/has-method.ts';
 import { rawTransport } from '../transport/raw.ts';
 import { createEvaluate, type Transport } from '../transport/sender.ts';
 import { addSharedListener } from '../transport/shared-listener.ts';
+import { hasLibraryMethod } from '../transport/stock-method.ts';
 import { createEvaluateOnDisk, withSingleConnection } from '../wait-aof.ts';
 import { countNodeRedisHandoffs } from './handoff.ts';
 import {
@@ -82,7 +83,7 @@ export function nodeRedisInstance(client: NodeRedisClient, name: string): Instan
   return {
     ...instance,
     ...(hidesItsClient(client) && hasMethod(client, 'on') && { weakness: 'several-databases' }),
-    showsResends: instance.weakness === undefined && isUnwrappedClient(client),
+    showsResends: () => instance.weakness === undefined && isUnwrappedClient(client),
     evaluate: async (script, keys, args, signal) => {
       // Notes that the client is open, in case it was connected after this instance was created.
       isClosed();
@@ -97,7 +98,11 @@ export function nodeRedisInstance(client: NodeRedisClient, name: string): Instan
 }
 
 function isUnwrappedClient(client: NodeRedisClient): boolean {
-  return hasMethod(client, 'on') && !hidesItsClient(client) && !isWrapped(client, 'EVALSHA');
+  return (
+    !hidesItsClient(client) &&
+    !isWrapped(client, 'EVALSHA') &&
+    hasLibraryMethod(client, 'sendCommand', 'connect')
+  );
 }
 
 /** A client also isn't open before its first `connect()`, and calls may wait for that. */

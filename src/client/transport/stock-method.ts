@@ -14,3 +14,15 @@ export function isStockMethod(method: unknown, sample: unknown): boolean {
   if (isStock) stockMethods.add(method);
   return isStock;
 }
+
+/**
+ * Whether a method is that of the library's class, and not one from a subclass, a Proxy or the client itself. A patch of the
+ * library's prototype, as tracing libraries make, goes unnoticed.
+ * @param marker a method that the library's class defines, and none of its base classes
+ */
+export function hasLibraryMethod(client: object, name: string, marker = name): boolean {
+  let library: object | undefined;
+  for (let each = Object.getPrototypeOf(client); each !== null; each = Object.getPrototypeOf(each))
+    if (Object.hasOwn(each, marker)) library = each;
+  return library !== undefined && Reflect.get(client, name) === Reflect.get(library, name);
+}

@@ -60,6 +60,8 @@ const ADVICE_BY_NAME: ReadonlyMap<string, string> = new Map([
 /** Every call can pass settings, so unknown names are only compared once. Forgetting one only costs time. */
 const meantNames = new Map<string, string | undefined>();
 const MAX_CACHED_NAMES = 1_024;
+const MIN_COMPARED_LENGTH = 8;
+const MAX_LENGTH_DIFFERENCE = 3;
 
 /** @param fixed the settings that only the constructor reads */
 export function warnOfIgnoredSettings(
@@ -80,11 +82,18 @@ export function warnOfIgnoredSettings(
 
 function adviseOnName(name: string, given: object, knownNames: readonly string[]): string | undefined {
   if (meantNames.size >= MAX_CACHED_NAMES) meantNames.clear();
-  if (!meantNames.has(name)) meantNames.set(name, nearestName(name, knownNames));
+  if (!meantNames.has(name)) meantNames.set(name, findMisspeltSetting(name, knownNames));
   const meant = meantNames.get(name);
   // A setting that is also there wasn't meant.
   return (
     ADVICE_BY_NAME.get(name) ??
     (meant === undefined || meant in given ? undefined : `did you mean '${meant}'?`)
   );
+}
+
+/** Short settings and mere prefixes don't count, because they resemble ordinary words such as `start` and `wait`. */
+function findMisspeltSetting(name: string, knownNames: readonly string[]): string | undefined {
+  const isCandidate = ({ length }: string) =>
+    length >= MIN_COMPARED_LENGTH && Math.abs(length - name.length) <= MAX_LENGTH_DIFFERENCE;
+  return nearestName(name, knownNames.filter(isCandidate));
 }

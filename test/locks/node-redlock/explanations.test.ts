@@ -146,7 +146,7 @@ const CASES: Readonly<Record<string, Case>> = {
   },
   'a later holder': {
     explanation: /another client acquired it/,
-    wrap: (instance) => ({ ...instance, showsResends: true }),
+    wrap: (instance) => ({ ...instance, showsResends: () => true }),
     run: (api, { everywhere }) => api.using(() => everywhere('SET', api.key, `rival@|${2 ** 52}`)),
   },
   'an extension that comes too late': {
@@ -229,7 +229,8 @@ describe('the drop-in', () => {
       isGlobal: true,
     },
     { retryCount: -1, retryDelay: 0, retryJitter: 0, driftFactor: 0, label: undefined, db: null },
-    { retryDelay: 50, retryDelayOnFailover: 100 },
+    { retryDelay: 50, retryDelayMs: 50 },
+    { retryDelayOnFailover: 100, wait: 1, max: 10, auto: true, start: 0, labels: [] },
     { db: 2, tidelockPrefix: 'app:', allowShardingProxy: false },
     { db: '0' },
   ])('accepts %j in silence, in the constructor and again in a call', async (settings) => {

@@ -71,7 +71,7 @@ export class ReleaseEvidence {
     const { lease, claim } = this.#lock.holder.deadline;
     const batcher = batchers[index]!;
     return (
-      batcher.instance.showsResends === true &&
+      batcher.instance.showsResends?.() === true &&
       countReconnects(this.#context) === this.#facts.reconnectCount &&
       batcher.hasChecked(claim.resources[0]!.lock) &&
       remainingMs(lease, readClocks(settings.world)) > 0

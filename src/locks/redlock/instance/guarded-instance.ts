@@ -15,7 +15,7 @@ export function guardInstance(instance: Instance): Instance {
   return {
     name,
     isCluster: isCluster === true,
-    showsResends: instance.showsResends === true,
+    showsResends: () => tryOrUndefined(() => instance.showsResends?.()) === true,
     ...(weakness && { weakness }),
     ...(instance.sentinel && { sentinel: instance.sentinel }),
     ...(lastSeenRestartRecords && { lastSeenRestartRecords }),

@@ -24,7 +24,7 @@ interface Subscription {
 
 export class PortInstance implements Instance {
   readonly name: string;
-  readonly showsResends = true;
+  readonly showsResends = () => true;
   readonly #connection: PortConnection;
   readonly #server: PortServer;
   readonly #getSender: () => SendingCall;

@@ -302,7 +302,7 @@ export class RunningProcess {
     return {
       name: `i${server + 1}`,
       isCluster: this.#setup.isCluster,
-      showsResends: true,
+      showsResends: () => true,
       evaluate,
       evaluateOnDisk: createEvaluateOnDisk({
         withConnection: withSingleConnection({ evaluate, send }),

@@ -4,9 +4,10 @@
  */
 import assert from 'node:assert';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { Redis } from 'ioredis';
+import { Command, Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Engine } from '../../../../src/index.ts';
+import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import {
   LOCK_CHANNELS,
   type Lock,
@@ -292,21 +293,58 @@ describe('a healthy holder is not told', () => {
     expect(engine.call('GET', 'lock:{a}')).not.toBeNull();
   });
 
-  it('if a wrapper sends every request twice', async () => {
+  type Send = (...args: unknown[]) => Promise<unknown>;
+  const twice =
+    (send: Send): Send =>
+    (...args) =>
+      send(...args).then(() => send(...args));
+  const resendCommand = (client: Redis, { name, args }: Command) =>
+    twice(
+      () =>
+        Redis.prototype.sendCommand.call(
+          client,
+          new Command(name, args, { replyEncoding: 'utf8' }),
+        ) as Promise<unknown>,
+    )();
+
+  it.each<[string, (redis: Redis) => LockClient]>([
+    [
+      'its own evalsha',
+      (redis) => Object.assign(Object.create(redis), { evalsha: twice(redis.evalsha.bind(redis) as Send) }),
+    ],
+    [
+      'a Proxy with bound functions',
+      (redis) =>
+        new Proxy(redis, {
+          get: (target, key) =>
+            key === 'evalsha'
+              ? twice(target.evalsha.bind(target) as Send).bind(target)
+              : Reflect.get(target, key),
+        }),
+    ],
+    [
+      'its own sendCommand',
+      (redis) =>
+        Object.assign(redis, {
+          sendCommand: (command: Command) => {
+            if (command.name !== 'evalsha') return Redis.prototype.sendCommand.call(redis, command);
+            return resendCommand(redis, command);
+          },
+        }),
+    ],
+  ])('if a wrapper sends its release twice, with %s', async (_, wrap) => {
     const service = createService();
-    const redis = new Redis(service.engines[0]!.ioredis());
+    const [engine] = service.engines as [Engine];
+    for (const { source } of Object.values(loadScripts())) engine.call('SCRIPT', 'LOAD', source);
+    const redis = new Redis(engine.ioredis());
     onTestFinished(() => redis.disconnect());
-    const twice =
-      (name: 'eval' | 'evalsha') =>
-      (script: string, keyCount: number, ...args: string[]) =>
-        redis[name](script, keyCount, ...args).then(() => redis[name](script, keyCount, ...args));
-    const wrapper = Object.assign(Object.create(redis), { eval: twice('eval'), evalsha: twice('evalsha') });
-    const locks = service.pod(() => wrapper);
+    await redis.ping();
+    const locks = service.pod(() => wrap(redis));
     await locks.using('a', async () => {
       void service.pod().acquire('a');
       await service.clock.advanceAsync(50);
     });
-    expect(locks.counters.losses).toBe(0);
+    expect([locks.counters.losses, engine.call('KEYS', 'lock:gone:*')]).toEqual([0, [expect.any(String)]]);
   });
 
   it('if the release arrives after the lock has expired', async () => {

@@ -20,6 +20,10 @@ const CLIENTS: Readonly<Record<string, Open>> = {
     const client = new Redis({ port, retryStrategy: () => 10 }).on('error', ignore);
     return [client, () => client.disconnect()];
   },
+  'a subclass of ioredis': async (port) => {
+    const client = new (class extends Redis {})({ port, retryStrategy: () => 10 }).on('error', ignore);
+    return [client, () => client.disconnect()];
+  },
   iovalkey: async (port) => {
     const client = new Valkey({ port, retryStrategy: () => 10 }).on('error', ignore);
     return [client, () => client.disconnect()];
