@@ -14,6 +14,10 @@ type ConnectArguments = readonly (ConnectOptions | number | string | Listener | 
 const PLAIN_TCP_ADVICE =
   "Give your client a plain redis:// address in the adapter's env, or replace the module that connects with a mock, in the second argument of the adapter's require.";
 
+/** These are read now, because loading `node:dns` opens a real resolver, for which a simulated process would be blamed. */
+const DNS_CONSTANTS = pickPureMembers('dns');
+const DNS_PROMISES_CONSTANTS = pickPureMembers('dns/promises');
+
 /** Creates `node:net`. */
 export function createVirtualNet(context: SocketContext): Readonly<Record<string, unknown>> {
   class Socket extends VirtualSocket {
@@ -104,9 +108,9 @@ export function createVirtualDns({ world, network }: SocketContext): Readonly<Re
   // Each simulated host has one address, so their order doesn't matter.
   const order = { getDefaultResultOrder: () => 'verbatim', setDefaultResultOrder: () => {} };
   const shared = { ...order, resolve: records, resolveSrv: records };
-  const promises = { ...pickPureMembers('dns/promises'), ...shared, lookup: lookupLater };
+  const promises = { ...DNS_PROMISES_CONSTANTS, ...shared, lookup: lookupLater };
   return {
-    ...pickPureMembers('dns'),
+    ...DNS_CONSTANTS,
     ...shared,
     lookup: Object.assign(lookup, { [promisify.custom]: lookupLater }),
     promises,
