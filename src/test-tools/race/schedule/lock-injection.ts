@@ -61,6 +61,11 @@ export function expireKey({ runtime: { locks }, host }: Sandbox, location: KeyLo
     locks.recordLoss(grant);
     if (grant.kind === 'client') grant.lock.leaveLocalQueue();
   }
+  // A release that is on its way finds the lock gone, and `using` may then throw.
+  for (const grant of locks.clientGrants) {
+    const isReleasing = grant.actor.pendingOperations.some((each) => each.releasedLock === grant);
+    if (isReleasing && grant.keys.includes(resourceName(location))) locks.recordLoss(grant);
+  }
   host.server.runInternalCommand(location.db, 'DEL', location.key);
 }
 
