@@ -93,7 +93,7 @@ const MODULE_COMMANDS = /^(JSON\.|V)/;
 const STORED_DISTANCES = / STOREDIST/;
 /** Redis doesn't propagate a BITFIELD that creates or extends its string, if all of its writes overflow. */
 const FAILING_BITFIELDS = /^BITFIELD .* FAIL /;
-/** After a crash, a Redis master resumes from the snapshot that FLUSHALL saved, with an offset from before the command. */
+/** FLUSHALL saves with the offset from before the command, so a crash can leave a replica with the old keys. */
 const FLUSHALL = /^FLUSHALL/;
 /** A lagging Redis 8.8 replica deletes a field that has expired by its own clock, even if its master has saved it in time. */
 const SHORT_FIELD_TTLS = new RegExp(`^(H(P?EXPIRE|[GS]ETEX) (?!.* ${LONG_TTL_SECONDS} )|RESTORE )`);

@@ -55,6 +55,12 @@ const SCRIPTS = {
   selectsDatabase: "redis.pcall('incr', KEYS[1]) redis.call('select', ARGV[1]) redis.pcall('incr', KEYS[1])",
 };
 
+/**
+ * A lexicographic range over members with different scores is unspecified, and depends on the set's encoding. A read
+ * such as SORT changes that on the master alone, also in Redis.
+ */
+const LEX_RANGE_WRITES = /^(ZREMRANGEBYLEX (?!.* - \+$)|ZRANGESTORE .* BYLEX)/;
+
 interface Vocabulary {
   readonly commands: ReadonlyMap<string, Command>;
   readonly writes: readonly fc.Arbitrary<Request>[];
@@ -90,7 +96,7 @@ export class Workload {
 
   constructor(dice: Dice, { compat, avoids = () => false }: WorkloadOptions) {
     this.#dice = dice;
-    this.#avoids = avoids;
+    this.#avoids = (request) => LEX_RANGE_WRITES.test(request.join(' ')) || avoids(request);
     this.#vocabulary = vocabularies.get(compat) ?? buildVocabulary(compat);
     vocabularies.set(compat, this.#vocabulary);
   }
