@@ -1,4 +1,5 @@
 /** A search ends before its test's timeout, and leaves nothing behind for the next test. */
+import { createHash } from 'node:crypto';
 import type { Redis } from 'ioredis';
 import { afterEach, beforeAll, describe, expect, it, type TestContext, vi } from 'vitest';
 import { type ExploreOptions, explore } from '../../../src/race.ts';
@@ -154,6 +155,37 @@ it.each<readonly [string, Partial<ExploreOptions>, (redis: Redis, shared: Redis)
     }
   },
 );
+
+it.each<readonly [string, (redis: Redis, user: string) => Promise<unknown>, RegExp]>([
+  ['names from the clock', (redis) => increment(redis).then(() => redis.incr(`hits:${Date.now()}`)), /^$/],
+  [
+    'a hash of the time',
+    (redis, user) =>
+      withLock(redis, 'total', async () => {
+        await sleep(100);
+        await redis.hset('hashes', user, createHash('sha1').update(`${Date.now()}`).digest('base64'));
+      }),
+    /^f+u+$/,
+  ],
+])('says so if the time runs out during the reruns for %s', async (_, caller, expected) => {
+  vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const clients = ['ada', 'bob'].map((user) => (redis: Redis) => caller(redis, user));
+  const test = { clients, sharesMemory: false };
+  let limit = Number.POSITIVE_INFINITY;
+  runOutOfTimeWhen(({ scheduleCount }) => scheduleCount >= limit);
+  const { tried } = await explore(test);
+  // An `f` stands for an unconfirmed failure, and a `u` for a warning about an unchecked difference.
+  let endings = '';
+  for (limit = 1; limit < Math.min(tried, 40); limit++) {
+    const text = await explore(test).then(
+      ({ summary }) => summary,
+      ({ message }: Error) => message,
+    );
+    if (text.startsWith('A schedule failed')) endings += 'f';
+    if (text.includes('The last schedule may be a race condition')) endings += 'u';
+  }
+  expect(endings).toMatch(expected);
+});
 
 it('only lets a retry pass after an unconfirmed failure if its search is conclusive', async ({ task }) => {
   vi.spyOn(console, 'warn').mockImplementation(() => {});

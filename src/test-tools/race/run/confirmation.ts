@@ -9,7 +9,10 @@ import { OutOfTime } from './budget.ts';
 /** The time has run out after a schedule had failed, and before that was confirmed. */
 export class UnconfirmedFailure extends OutOfTime {}
 
-export type RerunKind = 'time and chance' | 'serial orders' | 'latency' | 'names';
+/** The same, if such reruns have excused an earlier failure. */
+export class UncheckedDifference extends OutOfTime {}
+
+export type RerunKind = 'time and chance' | 'serial orders' | 'latency';
 
 export class Confirmation {
   readonly #excusingKinds = new Set<RerunKind>();
@@ -25,7 +28,8 @@ export class Confirmation {
       if (isExcuse(result)) this.#excusingKinds.add(kind);
       return result;
     } catch (error) {
-      throw error instanceof OutOfTime && !this.#excusingKinds.has(kind) ? new UnconfirmedFailure() : error;
+      if (!(error instanceof OutOfTime) || error instanceof UnconfirmedFailure) throw error;
+      throw this.#excusingKinds.has(kind) ? new UncheckedDifference() : new UnconfirmedFailure();
     }
   }
 }

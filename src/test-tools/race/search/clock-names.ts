@@ -21,13 +21,12 @@ export async function findHiddenItems(
   serial: SerialOutcomes,
 ): Promise<Run | undefined> {
   if (!isReplayable(run)) return undefined;
-  const { clockNameVerdicts: verdicts, confirmation } = runner;
+  const { clockNameVerdicts: verdicts } = runner;
   for (const turnGapMs of [MILLISECOND_GAP_MS, SECOND_GAP_MS]) {
     const kind = describeKind(run, turnGapMs);
     const spaced = verdicts.get(kind) === 'passed' ? undefined : await separateNames(runner, run, turnGapMs);
     if (spaced === undefined) continue;
-    const find = () => findExtraItems(runner, spaced, serial);
-    const problem = await confirmation.run('names', find, (found) => found === undefined);
+    const problem = await findExtraItems(runner, spaced, serial);
     // A kind that has failed is checked each time, so that the failure can be shrunk and confirmed.
     if (problem !== undefined || !verdicts.has(kind)) verdicts.set(kind, problem ? 'failed' : 'passed');
     if (problem !== undefined) return { ...spaced, outcome: run.outcome, problem: { ...problem, turnGapMs } };

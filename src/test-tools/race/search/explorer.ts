@@ -11,7 +11,7 @@
 import { renameIds } from '../check/id-renaming.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
 import { OutOfTime, SYSTEMATIC_BUDGET_FRACTION } from '../run/budget.ts';
-import { UnconfirmedFailure } from '../run/confirmation.ts';
+import { UncheckedDifference, UnconfirmedFailure } from '../run/confirmation.ts';
 import { Doubts } from '../run/doubts.ts';
 import {
   followPlan,
@@ -65,6 +65,8 @@ const FINALLY_BEFORE_TIMERS_WARNING =
   "a caller leaves a timer that sends commands after it has returned. `finally` fails once that timer has fired, so those commands weren't checked. Assert the state after the timer, or clear it";
 const OUT_OF_TIME_REASON =
   'the search was interrupted because the test was about to time out. Raise the timeout of the test';
+const UNCHECKED_DIFFERENCE_NOTE =
+  ". The last schedule may be a race condition: its outcome differed from the serial executions, and wasn't checked further";
 const ONE_CONNECTION_REASON =
   "the callers rely on sharing both a connection and a variable, so races between two servers weren't checked. If your application runs in one process, set `sharesClient: true`. Otherwise use `load`";
 
@@ -121,7 +123,8 @@ export class Explorer {
       );
     const hasChecked = hasInterleaved || swept !== undefined;
     if (hasChecked && !sandbox.hasRunningCalls) {
-      sandbox.runtime.setAside(OUT_OF_TIME_REASON);
+      const note = reason instanceof UncheckedDifference ? UNCHECKED_DIFFERENCE_NOTE : '';
+      sandbox.runtime.setAside(OUT_OF_TIME_REASON + note);
       return coverage ?? { ...ONLY_SERIAL_COVERAGE, preemptionBound, hasInterleaved, sweep: swept };
     }
     const leftover = sandbox.hasRunningCalls
