@@ -21,10 +21,11 @@ const NODE_TEST = {
   file: 'race.test.mjs',
   head: "import { it } from 'node:test'; import { explore } from 'tidelock/race';",
 };
+const MOCHA = { file: 'race.test.mjs', head: "import { explore } from 'tidelock/race';" };
 const RUNNERS = {
   Vitest: {
     file: 'race.test.mjs',
-    head: "import { it } from 'vitest'; import { explore } from 'tidelock/race';",
+    head: "import { afterEach, beforeAll, expect, it } from 'vitest'; import { explore } from 'tidelock/race';",
     args: [tool('vitest/vitest.mjs'), 'run', '--testTimeout=60000', '--retry=2'],
   },
   Jest: {
@@ -33,9 +34,9 @@ const RUNNERS = {
     args: [tool('jest/bin/jest.js'), '--ci'],
   },
   'node:test': { ...NODE_TEST, args: ['--test', 'race.test.mjs'] },
+  Mocha: { ...MOCHA, args: [tool('mocha/bin/mocha.js'), 'race.test.mjs'] },
   'Mocha with --exit': {
-    file: 'race.test.mjs',
-    head: "import { explore } from 'tidelock/race';",
+    ...MOCHA,
     args: [tool('mocha/bin/mocha.js'), '--exit', 'race.test.mjs'],
   },
 } satisfies Record<string, Runner>;
@@ -83,6 +84,44 @@ describe.each(['Vitest', 'Jest'] as const)('under %s', (runner) => {
     },
   );
 
+  it.each([
+    ['at the top level', 'search(racy);'],
+    ['in beforeAll', 'beforeAll(() => { search(racy); });'],
+    ['in afterEach', 'afterEach(() => { search(racy); });'],
+  ])("fails the run if a search %s isn't awaited", async (_, start) => {
+    const { hasPassed, output } = await runTests(runner, `${start} it('is quick', () => {});`);
+    expect(hasPassed).toBe(false);
+    expect(output).toContain('The test file ended while explore() was still running');
+  });
+
+  it("fails the run if a test doesn't await an `expect` around a search", async () => {
+    const { hasPassed, output } = await runTests(
+      runner,
+      "it('forgets', () => { expect(search(racy)).resolves.toBeDefined(); });",
+    );
+    expect(hasPassed).toBe(false);
+    expect(output).toContain('Race condition: total is 1');
+  });
+
+  it('a later test may await a search, and expect its race', async () => {
+    const tests = `let found, passed;
+      beforeAll(() => { found = search(racy).catch((error) => error); });
+      it('starts', () => { passed = search(atomic); });
+      it('awaits', async () => { await passed; if (!(await found).schedule) throw new Error('no race'); });`;
+    expect(await runTests(runner, tests)).toMatchObject({ hasPassed: true });
+  });
+
+  it("a retry doesn't repeat the race that a concurrent test expects", async () => {
+    const tests = `it('loads the modules', pause);
+      it.concurrent.each([racy, atomic])('searches %#', async (add) => {
+        await null;
+        const hasPassed = await search(add).then(() => true, () => false);
+        if (hasPassed !== (add === atomic)) throw new Error('wrong verdict');
+        if (hasPassed && attempts++ === 0) throw new Error('unrelated');
+      });`;
+    expect(await runTests(runner, tests)).toMatchObject({ hasPassed: true });
+  });
+
   it("a test that doesn't await a search of correct code passes with a warning", async () => {
     const { hasPassed, output } = await runTests(runner, "it('forgets', () => { search(atomic); });");
     expect(output).toContain('Write `await explore(…)`');
@@ -117,3 +156,20 @@ it.each([
     expect(hasPassed).toBe(false);
   },
 );
+
+it.each([
+  ['fails the run if nothing awaits the race', '', false],
+  ['passes if a later test expects the race', 'await found.catch(() => {});', true],
+])('a runner that ignores unhandled rejections, like Mocha 12, %s', async (_, later, expected) => {
+  const { hasPassed, output } = await runTests(
+    'Mocha',
+    `let found;
+    it('starts', () => {
+      process.removeAllListeners('unhandledRejection').on('unhandledRejection', () => {});
+      found = search(racy);
+    });
+    it('is later', async () => { await pause(); await new Promise(setImmediate); ${later} await new Promise(setImmediate); }).timeout(0);`,
+  );
+  expect(hasPassed).toBe(expected);
+  expect(output.includes('Race condition: total is 1')).toBe(!expected);
+});

@@ -60,6 +60,8 @@ export interface RunnerTest {
     readonly startTime?: number;
     readonly retryCount?: number;
     readonly repeatCount?: number;
+    /** Copies of the errors of all attempts. */
+    readonly errors?: readonly Partial<Error>[];
     readonly hooks?: Readonly<Record<string, string>>;
   };
   readonly context?: {
@@ -68,13 +70,17 @@ export interface RunnerTest {
   };
 }
 
-/** The parts of the global state of Vitest and of Jest that contain timeouts. */
+/** The parts of the global state of Vitest and of Jest that `explore` uses. */
 interface RunnerState {
   readonly current?: RunnerTest;
   readonly config?: { readonly testTimeout?: number };
   readonly currentlyRunningTest?: RunnerTest | null;
   readonly rootDescribeBlock?: RunnerTest;
   readonly testTimeout?: number;
+  /** Jest fails the file if this list isn't empty when the file ends. */
+  readonly unhandledErrors?: unknown[];
+  /** The real `process`, of which Jest gives tests a copy. */
+  readonly parentProcess?: NodeJS.Process;
 }
 
 export interface RunningTest {
@@ -90,19 +96,24 @@ const DEFAULT_TEST_TIMEOUT_MS = 5_000;
 /** When each attempt at a test first called `explore`. Its hooks had finished by then. */
 const firstCallByTest = new WeakMap<RunnerTest, { readonly attempt: string; readonly atMs: number }>();
 
+/** Returns undefined outside Vitest and Jest. */
+export function readRunnerGlobals(): RunnerState | undefined {
+  // Not `process.env.VITEST`, which a program that a test has started inherits.
+  if (!('__vitest_worker__' in globalThis) && process.env.JEST_WORKER_ID === undefined) return undefined;
+  const jestKey = Object.getOwnPropertySymbols(globalThis).find(
+    (key) => key.description === 'JEST_STATE_SYMBOL',
+  );
+  return Reflect.get(globalThis, jestKey ?? '__vitest_worker__') ?? {};
+}
+
 function readRunnerState(): {
   /** The test that has started last, which may be another one if several run at once. */
   readonly test?: RunnerTest | undefined;
   readonly file?: RunnerTest | undefined;
   readonly timeoutMs: number;
 } {
-  // Not `process.env.VITEST`, which a program that a test has started inherits.
-  if (!('__vitest_worker__' in globalThis) && process.env.JEST_WORKER_ID === undefined)
-    return { timeoutMs: Number.POSITIVE_INFINITY };
-  const jestKey = Object.getOwnPropertySymbols(globalThis).find(
-    (key) => key.description === 'JEST_STATE_SYMBOL',
-  );
-  const state: RunnerState = Reflect.get(globalThis, jestKey ?? '__vitest_worker__') ?? {};
+  const state = readRunnerGlobals();
+  if (state === undefined) return { timeoutMs: Number.POSITIVE_INFINITY };
   const test = state.current ?? state.currentlyRunningTest ?? undefined;
   const shared =
     Reflect.get(globalThis, Symbol.for('TEST_TIMEOUT_SYMBOL')) ?? (state.config ?? state).testTimeout;

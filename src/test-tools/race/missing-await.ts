@@ -1,18 +1,26 @@
 /**
  * Keeps a test that doesn't await `explore` from passing unchecked. Test runners drop a search that is still running when the file
- * ends. So the test waits for it, and a race then fails the run as an unhandled rejection. Where nothing can wait, the run fails.
+ * ends. So the test or its file waits for it, and a race then fails the run as an unhandled rejection. Where nothing can wait,
+ * the run fails.
  */
 import { realSetImmediate } from '../../base/event-loop.ts';
 import { warn } from '../../base/input/warning.ts';
-import { listPossibleTests, type RunnerTest } from './environment.ts';
+import { listPossibleTests, type RunnerTest, readRunnerGlobals } from './environment.ts';
 
 const ADVICE = 'Write `await explore(…)`, or return its promise';
 const TEST_ENDED = `A test ended while explore() was still running. ${ADVICE}.`;
+const FILE_ENDED = `The test file ended while explore() was still running. ${ADVICE}, unless its test has timed out.`;
 const PROCESS_ENDED = `The process exited while explore() was still running, so nothing was checked. ${ADVICE}.`;
 /** Jest 30 awaits the functions in this list at each event. */
 const JEST_HANDLERS_KEY = Symbol.for('EVENT_HANDLERS');
 
 type JestHandler = (event: { readonly name: string; readonly test?: RunnerTest }, state: unknown) => unknown;
+
+/** The exports of `vitest`. `TestRunner` is new in 4.1. */
+interface VitestApi {
+  afterAll(hook: () => Promise<void>, timeoutMs: number): void;
+  readonly TestRunner?: { getSuiteHooks?(suite: RunnerTest): { readonly afterAll: unknown[] } | undefined };
+}
 
 /** The searches that are running or queued, each with the tests that may have started it. */
 const testsBySearch = new Map<Promise<unknown>, readonly RunnerTest[]>();
@@ -29,14 +37,41 @@ export function guardAgainstMissingAwait(search: Promise<unknown>): void {
   };
   search.then(finish, finish);
   for (const test of tests)
-    if (test.invocations !== undefined) watchJestTest(test);
+    if (test.invocations !== undefined) waitAfterJestTests();
     else if (test.result?.state === 'run') test.context?.onTestFinished?.(() => waitInVitest(test), 0);
+  // A search may also start in a hook, or at the top level of a file.
+  const { current, unhandledErrors, parentProcess } = readRunnerGlobals() ?? {};
+  if (current?.file !== undefined)
+    runAfterVitestFile(current.file, () => waitFor(testsBySearch.has(search) ? [search] : [], FILE_ENDED));
+  if (unhandledErrors !== undefined) void guardJestFile(search, unhandledErrors, parentProcess);
+  else if (current === undefined) void guardProcess(search);
 }
 
-function failExit(code: number): void {
+function failExit(code: number, message = PROCESS_ENDED): void {
   if (code !== 0) return;
-  process.stderr.write(`${PROCESS_ENDED}\n`);
+  process.stderr.write(`${message}\n`);
   process.exitCode = 1;
+}
+
+/** Fails the process if nobody handles the search's rejection, because Mocha 12 ignores unhandled rejections. */
+async function guardProcess(search: Promise<unknown>): Promise<void> {
+  const [result] = await Promise.allSettled([search]);
+  // Without a listener, Node exits with the error, which adding one would prevent.
+  if (result.status === 'fulfilled' || process.listenerCount('unhandledRejection') === 0) return;
+  const fail = (code: number) => failExit(code, `${result.reason}\n\nNothing awaited this error. ${ADVICE}.`);
+  // Mocha sets the exit code in a listener of its own, so this one must be the last.
+  const failLast = () => void process.off('exit', fail).on('exit', fail);
+  const record = (reason: unknown, promise: Promise<unknown>) => {
+    if (reason !== result.reason) return;
+    failLast();
+    process.off('beforeExit', failLast).on('beforeExit', failLast);
+    process.on('rejectionHandled', (handled) => {
+      if (handled === promise) process.off('exit', fail).off('beforeExit', failLast);
+    });
+  };
+  process.on('unhandledRejection', record);
+  await waitForUnhandledRejections();
+  process.off('unhandledRejection', record);
 }
 
 /** Lists the searches that a test may have started, and that no other running test can be waiting for. */
@@ -50,12 +85,16 @@ function hasPassed({ result, status, errors }: RunnerTest): boolean {
   return result?.state === 'pass' || (status === 'done' && errors?.length === 0);
 }
 
-async function waitFor(searches: readonly Promise<unknown>[]): Promise<void> {
+async function waitFor(searches: readonly Promise<unknown>[], warning = TEST_ENDED): Promise<void> {
   if (searches.length === 0) return;
-  warn('TIDELOCK_NOT_AWAITED', TEST_ENDED);
+  warn('TIDELOCK_NOT_AWAITED', warning);
   await Promise.allSettled(searches);
-  // Node only reports an unhandled rejection once the microtasks have run.
-  await new Promise<void>((resolve) => realSetImmediate(() => resolve()));
+  await waitForUnhandledRejections();
+}
+
+/** Node only reports an unhandled rejection once the microtasks have run. */
+function waitForUnhandledRejections(): Promise<void> {
+  return new Promise((resolve) => realSetImmediate(() => resolve()));
 }
 
 /** A test that has timed out didn't forget anything, and has failed anyway. */
@@ -63,12 +102,19 @@ async function waitInVitest(test: RunnerTest): Promise<void> {
   if (hasPassed(test)) await waitFor(listAbandonedSearches(test));
 }
 
-function watchJestTest(test: RunnerTest): void {
-  const handlers: JestHandler[] | undefined = Reflect.get(globalThis, JEST_HANDLERS_KEY);
-  const first = handlers?.[0];
-  if (handlers === undefined || first === undefined) failIfAbandoned(test);
+/** `afterAll` only works while Vitest collects the tests, which is before the file has a result. */
+function runAfterVitestFile(file: RunnerTest, hook: () => Promise<void>): void {
+  const vitest: VitestApi | undefined = Reflect.get(globalThis, '__vitest_index__');
+  if (file.result === undefined) vitest?.afterAll(hook, 0);
+  else vitest?.TestRunner?.getSuiteHooks?.(file)?.afterAll.unshift(hook);
+}
+
+/** Jest 29 doesn't expose its handlers, so it can't be made to wait. */
+function waitAfterJestTests(): void {
+  const handlers: JestHandler[] = Reflect.get(globalThis, JEST_HANDLERS_KEY) ?? [];
+  const [first] = handlers;
   // Jest may be iterating over the list, and a later handler collects the unhandled rejections.
-  else if (!ownJestHandlers.has(first)) handlers[0] = waitBefore(first);
+  if (first !== undefined && !ownJestHandlers.has(first)) handlers[0] = waitBefore(first);
 }
 
 function waitBefore(handler: JestHandler): JestHandler {
@@ -80,16 +126,23 @@ function waitBefore(handler: JestHandler): JestHandler {
   return own;
 }
 
-/** Older versions of Jest can't be made to wait. They set the status of a test before they read its errors. */
-function failIfAbandoned(test: RunnerTest): void {
-  let { status } = test;
-  Object.defineProperty(test, 'status', {
-    configurable: true,
-    enumerable: true,
-    get: () => status,
-    set(next: RunnerTest['status']) {
-      status = next;
-      if (hasPassed(test) && listAbandonedSearches(test).length > 0) test.errors?.push(new Error(TEST_ENDED));
-    },
-  });
+/**
+ * Fails the file if it ends during the search, or if nobody handles the search's rejection. Jest would blame that on whichever test
+ * is running, and a retry of that test would pass.
+ */
+async function guardJestFile(
+  search: Promise<unknown>,
+  fileErrors: unknown[],
+  realProcess: NodeJS.Process | undefined,
+): Promise<void> {
+  const unfinished = new Error(FILE_ENDED);
+  fileErrors.push(unfinished);
+  const [result] = await Promise.allSettled([search]);
+  fileErrors.splice(fileErrors.indexOf(unfinished), 1);
+  if (result.status === 'fulfilled') return;
+  // The reason may be another error, such as that of an `expect` around the search.
+  const record = (reason: unknown) => void fileErrors.push(reason);
+  realProcess?.on('unhandledRejection', record);
+  await waitForUnhandledRejections();
+  realProcess?.off('unhandledRejection', record);
 }

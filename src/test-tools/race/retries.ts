@@ -2,6 +2,7 @@
  * Keeps a test failing when Vitest or Jest retries it. A search depends on the machine's speed and on the time of day, so a second
  * one could end without reaching the race that the first has found.
  */
+import { realSetImmediate } from '../../base/event-loop.ts';
 import { parseFrames } from '../simulation/stack-frame.ts';
 import { listPossibleTests, type RunnerTest } from './environment.ts';
 import { RaceFound } from './report/race-found.ts';
@@ -36,12 +37,18 @@ export async function keepFailureAcrossRetries<Result extends { readonly isConcl
 ): Promise<Result> {
   const tests = listPossibleTests();
   const call = { index: countCall(tests), location: locate(stack) };
-  const attempts = tests.map((test) => ({ ...readHistory(test), retryCount: countRetries(test) }));
-  const earlier = attempts.flatMap(({ failures, retryCount }) =>
-    failures.flatMap((each) => (each.retryCount < retryCount && isSameCall(each, call) ? each.error : [])),
+  const attempts = tests.map((test) => ({ ...readHistory(test), test, retryCount: countRetries(test) }));
+  const earlier = attempts.flatMap(({ test, failures, retryCount }) =>
+    failures
+      .filter((each) => each.retryCount < retryCount && isSameCall(each, call))
+      .flatMap(({ index, error }) => (index !== undefined || mayHaveFailedWith(test, error) ? error : [])),
   );
   const race = earlier.find((error) => error instanceof RaceFound);
-  if (race !== undefined) throw race;
+  if (race !== undefined) {
+    // A test that doesn't await the search must end first, or its runner isn't made to wait for the rejection.
+    await new Promise<void>((resolve) => realSetImmediate(() => resolve()));
+    throw race;
+  }
   const result = await search().catch((error: unknown) => {
     if (error instanceof RaceFound || error instanceof UnconfirmedFailure)
       for (const { failures, retryCount } of attempts) failures.push({ ...call, retryCount, error });
@@ -68,6 +75,12 @@ function countCall([test, ...others]: readonly RunnerTest[]): number | undefined
   const attempt = `${countRetries(test)} ${test.result?.repeatCount}`;
   if (history.attempt !== attempt) Object.assign(history, { attempt, callCount: 0 });
   return history.callCount++;
+}
+
+/** In Vitest, a race is recorded for every concurrent test that is running, although it may be one that another test expects. */
+function mayHaveFailedWith({ result }: RunnerTest, { message }: Error): boolean {
+  const isCopy = (error: Partial<Error> | undefined): boolean => error?.message === message;
+  return result?.errors?.some((each) => isCopy(each) || isCopy(each.cause as Error | undefined)) ?? true;
 }
 
 function locate(stack: string): string {
