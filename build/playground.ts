@@ -30,6 +30,7 @@ const UNUSED_ENGINE_MODULES: Readonly<Record<string, readonly string[]>> = {
   'engine/direct-connection': ['DirectConnection', 'killedError'],
   'engine/eval-arguments': ['buildEvalArgv', 'optionsOf'],
   'engine/faults': ['Faults'],
+  'engine/option/config-option': ['applyConfig', 'buildSettingHints', 'setParameters'],
   'engine/option/listen-option': ['readListenOptions'],
   'engine/option/open-option': ['readOpenOptions', 'withoutLoadOptions'],
   'engine/script-options': ['parseScriptLimits', 'readScriptOptions'],
