@@ -37,7 +37,10 @@ async function startMaster(answers: readonly string[], closes: boolean) {
     for (const socket of sockets) socket.destroy();
     await new Promise((resolve) => server.close(resolve));
   };
-  return { port, stop, count: () => connections };
+  const send = (text: string): void => {
+    for (const socket of sockets) socket.write(text, 'latin1');
+  };
+  return { port, stop, send, count: () => connections };
 }
 
 it.each([
@@ -124,4 +127,25 @@ it('a replica reconnects after repl-timeout if its master never answers the TLS 
     return master.count() > 1;
   });
   expect(infoOf(engine).master_link_status).toBe('down');
+});
+
+it.each([
+  ['before it answers PSYNC', '', FULL],
+  ['while it saves the snapshot', FULL, ''],
+])('a replica waits beyond repl-timeout for a master that sends keepalives %s', async (_, before, after) => {
+  const master = await startMaster([...HANDSHAKE_REPLIES, `${before}\n`], false);
+  onTestFinished(master.stop);
+  const world = new ManualWorld();
+  const { engine } = await startEngine({ world, config: { 'repl-timeout': 3 } });
+  engine.call('REPLICAOF', '127.0.0.1', master.port);
+  let sentBytes = `${HANDSHAKE_REPLIES.join('')}${before}\n`.length;
+  for (let second = 0; second < 10; second++) {
+    await until('the keepalive', () => engine.core.stats.masterBytes === sentBytes);
+    world.advance(1000);
+    master.send('\n');
+    sentBytes++;
+  }
+  master.send(`${after}$18\r\nREDIS0010\xff${'\0'.repeat(8)}`);
+  await until('the sync', () => infoOf(engine).master_link_status === 'up');
+  expect(master.count()).toBe(1);
 });
