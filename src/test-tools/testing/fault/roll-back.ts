@@ -1,14 +1,14 @@
 /** Returns the servers of a test, with their data, to a healthy state. */
 import { Config } from '../../../embedded/core/parameter/config.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
-import type { Snapshot } from '../../../embedded/engine/snapshot.ts';
+import { coreOfSnapshot, type Snapshot } from '../../../embedded/engine/snapshot.ts';
 import type { StartedCluster, StartedNode, StartedReplicaSet } from '../../intercept/base/started-group.ts';
 
 /** Like `engine.restore`, but also undoes a REPLICAOF. */
 export function rollBack(engine: Engine, snapshot: Snapshot): void {
   engine.restore(snapshot);
-  const { config, replication } = engine.core;
-  if (config.replicaof !== '') return;
+  if (coreOfSnapshot(snapshot).config.replicaof !== '') return;
+  const { replication } = engine.core;
   replication.ifCreated?.promote();
   replication.ifCreated?.forgetPromotion();
 }
