@@ -151,3 +151,8 @@ describe('lagging replicas', () => {
     expect(outcomeOf(prompt)).toBe('kept');
   });
 });
+
+it("a run through a failover has the history that 0.15 gave it, so other libraries' replay tokens still work", async () => {
+  const history = await runAtPortLevel(libraryOf('redlock@4').open(), { topology: 'sentinel', instances: 3 });
+  expect(hashHistory(history)).toBe('f61dd110ac8dd1c15e3ec729087a74989029dfa68a853c0e3619a91652bce414');
+});
