@@ -121,7 +121,7 @@ describe("tidelock's locks", () => {
     // A mutant whose readers don't check whether a writer holds the lock.
     const scripts = loadScripts();
     const careless = scripts.share.source.replace(
-      "return redis.call('PTTL', lock)",
+      "blocked_ms, writer = redis.call('PTTL', lock), writer or redis.call('GET', lock)",
       "redis.call('DEL', lock)",
     );
     expect(careless).not.toBe(scripts.share.source);

@@ -63,8 +63,8 @@ it.each<[GuaranteeName, Partial<Plan['workload']>, LabAdapter]>([
     'one-adopter',
     { transfers: 0.8 },
     broken([
-      'if token_of(holder, old_value) then',
-      "old_value = string.match(holder or '', '^[^|]*') if holder then",
+      'if token_of(holder, sender) then',
+      "sender = string.match(holder or '', '^[^|]*') if holder then",
     ]),
   ],
   ['exclusion', { leads: 1 }, EVERYONE_LEADS],
