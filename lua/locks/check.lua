@@ -36,7 +36,7 @@ local function reply(keyword, fields)
 end
 
 -- A script can't ask for its database, but Redis refuses to move a key to the database that it is in.
-if KEYS[3] and redis.pcall('MOVE', KEYS[3], 0) ~= 0 then
+if KEYS[3] and redis.pcall('MOVE', KEYS[3], 0) ~= 0 then -- tidelock: ignore lost-error
   return tagged('needs-database')
 end
 
