@@ -7,8 +7,8 @@ import { relative } from 'node:path';
 import type { Plugin } from 'esbuild';
 import ts from 'typescript';
 
-/** esbuild's own comment at the start of a source file. `hoistImports` adds one in a better place. */
-const ESBUILD_FILE_NAME = /^\/\/ [\w/-]+\.ts\n/gm;
+/** esbuild's own comment at the start of a module. `hoistImports` adds one in a better place, and Lua's variables name their file. */
+const ESBUILD_FILE_NAME = /^\/\/ (?:[\w/-]+\.ts|lua:\S+)\n/gm;
 
 /** Strips types with TypeScript, which also drops their comments, and marks the comments that remain. */
 export const markComments: Plugin = {

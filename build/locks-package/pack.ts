@@ -9,6 +9,7 @@ import { join, resolve } from 'node:path';
 import { build } from 'tsup';
 import { restoreClassNames } from '../chunk.ts';
 import { buildDeclarations } from '../declarations.ts';
+import { indentWithTabs } from './indent.ts';
 import { markComments, unmarkComments } from './keep-comments.ts';
 import { createManifest } from './manifest.ts';
 import { readableLua } from './readable-lua.ts';
@@ -43,7 +44,10 @@ async function buildCode(): Promise<void> {
         chunkNames: 'shared',
       }),
     plugins: [
-      { name: 'readable', renderChunk: (code) => ({ code: restoreClassNames(unmarkComments(code)) }) },
+      {
+        name: 'readable',
+        renderChunk: (code) => ({ code: indentWithTabs(restoreClassNames(unmarkComments(code))) }),
+      },
     ],
   });
   // `require` returns the class, as with redlock 4. See `writeEntry` in ../node.ts for the form of the assignment.
