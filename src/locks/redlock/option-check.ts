@@ -77,8 +77,7 @@ const OPTION_ALIASES: Readonly<Record<string, string>> = {
   refreshInterval: 'renew',
   limit: 'permits',
   keyPrefix: 'prefix',
-  automaticExtensionThreshold:
-    'using() renews the lock automatically, while about half of its TTL is left',
+  automaticExtensionThreshold: 'using() renews the lock automatically, while about half of its TTL is left',
 };
 
 /** @throws TypeError for an unknown option */
