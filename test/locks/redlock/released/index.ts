@@ -40,7 +40,8 @@ export const RELEASES = {
   '0.12.0': await load<ReleaseWithFence>('0.12.0'), // 90c62bc2
   '0.13.0': await load<ReleaseWithFence>('0.13.0'), // 9d2648b0
   '0.14.0': await load<ReleaseWithFence>('0.14.0'), // c7052e3b
-  '0.15.0': await load<ReleaseWithFence>('0.15.0'),
+  '0.15.0': await load<ReleaseWithFence>('0.15.0'), // d7226fda
+  '0.16.0': await load<ReleaseWithFence>('0.16.0'),
 };
 
 /** The manual of 0.7 told operators to announce a move with this script. Its argument is a number of seconds. */
