@@ -172,6 +172,8 @@ export async function startCluster(dice: Dice): Promise<Topology> {
     const tag = dice.pick(TAGS);
     const from = group.masterOf(tag);
     const to = dice.pick(group.nodes.filter((node) => node !== from && node.role === 'master'));
+    // A node that was cut off refuses the move until gossip has told it of the other's promotion.
+    if (!seesAsMaster(from, to) || !seesAsMaster(to, from)) return;
     // As in Redis, a lossy failover after a move leaves old keys on the source, which would return with the slot.
     for (const key of to.engine.call('KEYS', `${tag}*`) as string[]) to.engine.call('DEL', key);
     await walk.writeExpiring();
@@ -196,6 +198,10 @@ export async function startCluster(dice: Dice): Promise<Topology> {
     losslessSteps: { 'planned failover': [1, planFailover], 'move a slot': [3, moveSlot] },
     listMasters: () => TAGS.flatMap((tag) => ownersOf(tag).map((node) => ({ node: walkNodeOf(node), tag }))),
   };
+}
+
+function seesAsMaster(node: ClusterNode, other: ClusterNode): boolean {
+  return new RegExp(`^${other.id} \\S+ master`, 'm').test(String(node.engine.call('CLUSTER', 'NODES')));
 }
 
 /** A failover is refused if the faults have left no replica to promote. */
