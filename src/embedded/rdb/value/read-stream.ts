@@ -90,7 +90,8 @@ function decodeNode(reader: RdbReader, first: RdbStreamId, content: Buffer): Rdb
   const node = { ms: [], seq: [], fields: [], masterFields, listpackBytes: content.length } as RdbStreamNode;
   while (!items.isAtEnd) readEntry(items, first, node);
   const found = node.fields.reduce((sum, fields) => sum + (fields === undefined ? 0 : 1), 0);
-  if (found !== live || node.fields.length !== live + deleted || live === 0)
+  // A node may contain only deleted entries: XTRIM MINID keeps it if one of those is at or above the limit.
+  if (found !== live || node.fields.length !== live + deleted || node.fields.length === 0)
     throw reader.corruptionError('a stream node has the wrong entry count in its header');
   return node;
 }
