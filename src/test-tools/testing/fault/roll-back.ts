@@ -1,13 +1,15 @@
 /** Returns the servers of a test, with their data, to a healthy state. */
 import { Config } from '../../../embedded/core/parameter/config.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
-import { coreOfSnapshot, type Snapshot } from '../../../embedded/engine/snapshot.ts';
+import type { Snapshot } from '../../../embedded/engine/snapshot.ts';
 import type { StartedCluster, StartedNode, StartedReplicaSet } from '../../intercept/base/started-group.ts';
 
 /** Like `engine.restore`, but also undoes a REPLICAOF. */
 export function rollBack(engine: Engine, snapshot: Snapshot): void {
   engine.restore(snapshot);
-  if (coreOfSnapshot(snapshot).config.replicaof !== '') return;
+  // Under Jest, the snapshot may come from another copy of tidelock, which `coreOfSnapshot` refuses.
+  const { core: saved = engine.core } = snapshot as Snapshot & Partial<Pick<Engine, 'core'>>;
+  if (saved.config.replicaof !== '') return;
   const { replication } = engine.core;
   replication.ifCreated?.promote();
   replication.ifCreated?.forgetPromotion();
