@@ -13,6 +13,6 @@ local function is_permit(waiter)
 end
 
 -- Returns the channel on which a waiter is told of its turn. A semaphore's waiter has one for all permits.
-local function inbox_of(lock, queue, waiter)
+local function inbox_of(lock, queue, waiter) -- tidelock: ignore unused-local
   return (is_permit(waiter) and queue or channel_of(lock, queue)) .. ':to:' .. waiter
 end
