@@ -259,6 +259,7 @@ class Recorder implements Observer {
     if (briefly !== undefined) this.#grant(client, holder, briefly);
     if (holder.lock === undefined) return;
     if (briefly !== undefined) this.#add({ kind: 'enter', client, lock: holder.lock.op });
+    this.#add({ kind: 'leave', client, lock: holder.lock.op });
     this.#add({ kind: 'release', client, op: ++holder.calls, lock: holder.lock.op });
     holder.lock = undefined;
   }

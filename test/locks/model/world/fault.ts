@@ -251,8 +251,9 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
     checked: [],
     unsynced: [],
   });
+  // An old master that lives on ends its grace period on time, so a client that has yet to reach it gets no extension.
   for (const client of state.clients.keys())
-    if (run.hasStarted(client)) run.link(client, index).awayAtMs = state.nowMs + afterMs;
+    if (run.hasStarted(client)) run.link(client, index).awayAtMs ??= state.nowMs + afterMs;
     else run.link(client, index).to = 'master';
 }
 

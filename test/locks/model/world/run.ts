@@ -314,17 +314,19 @@ export class Run {
     checkHolders(this);
   }
 
-  /** Notes the clients that have reached a server's current master. */
+  /** Notes the clients that have reached a server's current master, or the old one that still serves them. */
   #noteContacts(): void {
     for (const [client, row] of this.state.links.entries())
       for (const [index, link] of row.entries()) {
-        if (link.to !== 'master' || link.stalled !== undefined || this.client(client).status !== 'running')
-          continue;
+        if (link.stalled !== undefined || this.client(client).status !== 'running') continue;
         const server = this.server(index);
         // A caller that may still get a lock from a lost grant has yet to return as its holder.
         const { hold, pending } = this.client(client).state.output;
-        if (hold !== undefined || pending.length === 0 || !isOwedTo(server, client))
-          link.awayAtMs = undefined;
+        const hasReturned = hold !== undefined || pending.length === 0 || !isOwedTo(server, client);
+        if (hasReturned && link.to === 'old' && link.awayAtMs !== undefined)
+          link.awayAtMs = server.oldStopsAtMs;
+        if (link.to !== 'master') continue;
+        if (hasReturned) link.awayAtMs = undefined;
         const isWitness = ((server.strangers >> client) & 1) === 0 && !neighbourOf(this.setting, client);
         const isSwept =
           (server.strangers & SWEEP_INTERRUPTED) === 0 &&
