@@ -68,7 +68,10 @@ async function runWalks(): Promise<void> {
 
 await Promise.all(Array.from({ length: Number(values.parallel ?? (values.sockets ? 8 : 1)) }, runWalks));
 console.table(totals);
-const steps = Object.values(totals).reduce((sum, total) => sum + total.steps, 0);
+const sumOf = (figure: 'steps' | 'failures') =>
+  Object.values(totals).reduce((sum, total) => sum + total[figure], 0);
+const seconds = Math.round((performance.now() - startMs) / 1000);
+const seeds = `${values.seed} to ${Number(values.seed) + walkCount - 1}`;
 console.log(
-  `${steps} steps passed in ${Math.round((performance.now() - startMs) / 1000)} s, with seeds ${values.seed} to ${Number(values.seed) + walkCount - 1}`,
+  `${sumOf('failures')} of ${walkCount} walks failed, and ${sumOf('steps')} steps passed, in ${seconds} s with seeds ${seeds}`,
 );
