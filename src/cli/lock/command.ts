@@ -3,10 +3,10 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addTlsOptions } from '../terminal/tls-option.ts';
 import { declareUsage } from '../usage/declaration.ts';
 import { parseOptionsAfterFirstOperand } from '../usage/trailing-options.ts';
-import { printWarning } from '../usage/warning.ts';
+import { queueWarning } from '../usage/warning.ts';
 import { listLocks } from './list.ts';
 import { pauseLocks, resumeLocks } from './pause.ts';
-import { runLocked } from './run.ts';
+import { runLocked, skipsSilently } from './run.ts';
 import { listServerUrls } from './server.ts';
 
 const MS_BY_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
@@ -83,7 +83,7 @@ export function addLockCommand(program: Command): void {
       'hide the messages that say what tidelock is waiting for; with --no-wait, print nothing if someone else holds the lock',
     );
   parseOptionsAfterFirstOperand(command, (_, { followsSeparator }) => !followsSeparator);
-  declareUsage(command, { refusedAfterCommand: REFUSED_AFTER_COMMAND });
+  declareUsage(command, { refusedAfterCommand: REFUSED_AFTER_COMMAND, holdsBackWarnings: skipsSilently });
   addServerOptions(addSafetyOptions(command))
     .addHelpText(
       'after',
@@ -172,7 +172,7 @@ function parseDuration(text: string): number {
     throw new InvalidArgumentError('Expected a duration, such as 500ms, 30s, 5m or 1h.');
   // The library takes milliseconds, and a lock that lasts a thousand times too long blocks everyone.
   if (/^[1-9]\d*000$/.test(text))
-    printWarning(
+    queueWarning(
       `a duration without a unit is in seconds, so ${text} is not ${text}ms. Write ${text}ms or ${text}s.`,
     );
   return Math.round(Number(amount) * (MS_BY_UNIT[unit] ?? 1));

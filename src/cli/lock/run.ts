@@ -41,16 +41,19 @@ const REPORT_WAIT_AFTER_MS = 1_000;
 /** Until its grant is on disk, the lock would seem to be held by someone else. */
 const REPORT_WAIT_FOR_DISK_AFTER_MS = 3_000;
 
+/** cron mails any output, so a run that is skipped must not even print a warning. */
+export function skipsSilently({ quiet, wait }: Pick<RunOptions, 'quiet' | 'wait'>): boolean {
+  return quiet === true && (wait === false || wait === 0);
+}
+
 export async function runLocked(
   name: string,
   commandLine: readonly string[],
   options: RunOptions,
 ): Promise<void> {
-  const { maxHold, quiet, wait } = options;
+  const { maxHold } = options;
   if (maxHold !== undefined) checkInteger('maxHoldMs', maxHold, MIN_TTL_MS, MAX_DURATION_MS);
-  // cron mails any output, so a run that is skipped must not even print a warning.
-  const skipsSilently = quiet === true && (wait === false || wait === 0);
-  const printWarnings = skipsSilently ? holdBackWarnings() : undefined;
+  const printWarnings = skipsSilently(options) ? holdBackWarnings() : undefined;
   const servers = createLockServers(options);
   const locks = new QuorumLocks(
     servers.map(({ instance }) => instance),
@@ -81,7 +84,7 @@ export async function runLocked(
     if (signal.aborted && error === signal.reason) {
       process.exitCode = exitCodeOf(signal.reason);
       raiseAtExit(signal.reason);
-    } else if (skipsSilently && isContention(error)) process.exitCode = EXIT_CODES.held;
+    } else if (skipsSilently(options) && isContention(error)) process.exitCode = EXIT_CODES.held;
     else {
       printWarnings?.();
       await reportFailure(error, locks, name);

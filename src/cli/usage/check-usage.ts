@@ -5,11 +5,12 @@
  * silent, because cron mails every warning.
  */
 import type { Command } from 'commander';
+import { usageOf } from './declaration.ts';
 import { checkHelpRequest } from './help-request.ts';
 import { checkMisplacedOptions } from './misplaced-option.ts';
 import { checkModes } from './mode.ts';
 import { checkFirstOperand, checkValues } from './option-value.ts';
-import { printWarning } from './warning.ts';
+import { printQueuedWarnings, queueWarning } from './warning.ts';
 
 /** Adds the checks to a program that already has its subcommands. */
 export function addUsageChecks(program: Command): Command {
@@ -26,6 +27,7 @@ export function addUsageChecks(program: Command): Command {
         ...misplaced,
         ...checkModes(command),
       ];
-      for (const warning of new Set(warnings)) printWarning(warning);
+      for (const warning of warnings) queueWarning(warning);
+      if (!usageOf(command).holdsBackWarnings?.(command.opts())) printQueuedWarnings();
     });
 }

@@ -25,6 +25,8 @@ export interface Usage {
   readonly isScript?: (operand: string) => boolean;
   /** The arguments that are an error after the user's command, where others only cause a warning. */
   readonly refusedAfterCommand?: readonly string[];
+  /** Whether the action calls `holdBackWarnings`, which then also applies to the warnings of these checks. */
+  readonly holdsBackWarnings?: (options: OptionValues) => boolean;
   readonly modes?: readonly Mode[];
 }
 

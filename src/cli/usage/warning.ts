@@ -1,25 +1,34 @@
 /** Prints warnings about the command line, one line each. */
 
-/** The warnings that `holdBackWarnings` is keeping. */
-let heldBack: string[] | undefined;
+const queuedWarnings = new Set<string>();
+let isHeldBack = false;
 
 export function printWarning(message: string): void {
-  if (heldBack === undefined) console.error(`Warning: ${message}`);
-  else heldBack.push(message);
+  queueWarning(message);
+  if (!isHeldBack) printQueuedWarnings();
+}
+
+/** Keeps a warning that is found before it is known whether the command may print any. */
+export function queueWarning(message: string): void {
+  queuedWarnings.add(message);
+}
+
+export function printQueuedWarnings(): void {
+  for (const message of queuedWarnings) console.error(`Warning: ${message}`);
+  queuedWarnings.clear();
 }
 
 /** Delays these warnings and Node's process warnings until the returned function is called. */
 export function holdBackWarnings(): () => void {
   const printers = process.listeners('warning');
   const warnings: Error[] = [];
-  const messages: string[] = [];
-  heldBack = messages;
+  isHeldBack = true;
   process.removeAllListeners('warning').on('warning', (warning) => warnings.push(warning));
   return () => {
-    heldBack = undefined;
+    isHeldBack = false;
     process.removeAllListeners('warning');
     for (const printer of printers) process.on('warning', printer);
-    for (const message of messages.splice(0)) printWarning(message);
+    printQueuedWarnings();
     for (const warning of warnings.splice(0)) process.emit('warning', warning);
   };
 }

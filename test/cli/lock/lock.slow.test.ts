@@ -166,9 +166,14 @@ it('passes a newer option on to the command, as the releases before it did, and 
   });
 });
 
-it('prints no warning about the URL if --no-wait --quiet skips the run', async () => {
-  const args = ['lock', 'job', '--url', `${url}?db=2`, '-n', '-q', ...node('')];
-  expect((await cli.run(args)).stderr).toMatch(/^Warning: \?db=2.*\n$/);
+it.each([
+  ['?db=2', [], /^Warning: \?db=2.*\n$/],
+  ['', ['--max-hold', '36000'], /^Warning: a duration without a unit.*\n$/],
+  ['', ['--label', ''], /^Warning: the value of --label is empty.*\n$/],
+  ['', ['--insecure'], /^Warning: --insecure is ignored.*\n$/],
+])('prints no warning about %j or %j if --no-wait --quiet skips the run', async (query, flags, warning) => {
+  const args = ['lock', 'job', '--url', url + query, ...flags, '-n', '-q', ...node('')];
+  expect((await cli.run(args)).stderr).toMatch(warning);
   await locks.acquire('job', { ttlMs: 600_000 });
   expect(await cli.run(args)).toEqual({ code: 75, stdout: '', stderr: '' });
 });
