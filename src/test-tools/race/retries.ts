@@ -41,7 +41,8 @@ export async function keepFailureAcrossRetries<Result extends { readonly isConcl
   const earlier = attempts.flatMap(({ test, failures, retryCount }) =>
     failures
       .filter((each) => each.retryCount < retryCount && isSameCall(each, call))
-      .flatMap(({ index, error }) => (index !== undefined || mayHaveFailedWith(test, error) ? error : [])),
+      .filter((each) => isCertain(each, call) || mayHaveFailedWith(test, each.error))
+      .map(({ error }) => error),
   );
   const race = earlier.find((error) => error instanceof RaceFound);
   if (race !== undefined) {
@@ -77,7 +78,11 @@ function countCall([test, ...others]: readonly RunnerTest[]): number | undefined
   return history.callCount++;
 }
 
-/** In Vitest, a race is recorded for every concurrent test that is running, although it may be one that another test expects. */
+/** In Vitest, a race is recorded for every concurrent test that is running, and a retry may skip a call whose race it expected. */
+function isCertain(earlier: Call, call: Call): boolean {
+  return earlier.index !== undefined && earlier.location === call.location;
+}
+
 function mayHaveFailedWith({ result }: RunnerTest, { message }: Error): boolean {
   const isCopy = (error: Partial<Error> | undefined): boolean => error?.message === message;
   return result?.errors?.some((each) => isCopy(each) || isCopy(each.cause as Error | undefined)) ?? true;

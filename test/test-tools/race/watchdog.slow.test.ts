@@ -204,6 +204,14 @@ it('only lets a retry pass after an unconfirmed failure if its search is conclus
   Object.assign(task.result!, { retryCount: 0 });
 });
 
+it("a retry that skips a search doesn't give its expected race to the next one", async ({ task }) => {
+  expect(await messageOf(explore({ clients: [count, count] }))).toMatch(/^Race condition/);
+  Object.assign(task.result!, { retryCount: 1, errors: [new Error('unrelated')] });
+  const message = await messageOf(explore({ clients: [increment, increment] }));
+  Object.assign(task.result!, { retryCount: 0, errors: undefined });
+  expect(message).toBe('no race');
+});
+
 describe('a search in beforeAll, whose timeout is unknown', () => {
   let isComplete = false;
   // biome-ignore lint/correctness/noEmptyPattern: Vitest requires this pattern.
