@@ -64,8 +64,8 @@ const PLACEHOLDER_FORMATTERS: Readonly<Record<'question' | 'dollar' | 'at', (pos
   at: (position) => `@p${position}`,
 };
 
-const OPTION_NAMES = optionNames<SqlFenceOptions>({ column: true, placeholder: true });
-const ROW_FIELD_NAMES = optionNames<SqlRow>({ table: true, key: true });
+const OPTION_NAMES = /* @__PURE__ */ optionNames<SqlFenceOptions>({ column: true, placeholder: true });
+const ROW_FIELD_NAMES = /* @__PURE__ */ optionNames<SqlRow>({ table: true, key: true });
 
 /**
  * A fence for rows in a SQL database. It rejects writes from a holder whose lock has passed to someone else. Each

@@ -6,16 +6,22 @@
  * that can't end them, escape something, start a comment or form a placeholder.
  */
 
-const BARE = '[A-Za-z_][A-Za-z0-9_$]*';
-const QUOTABLE = String.raw`(?:[\p{L}\p{M}\p{N}_ .]|-(?!-))+`;
-const QUOTED = String.raw`"${QUOTABLE}"|\x60${QUOTABLE}\x60|\[${QUOTABLE}\]`;
-const PART = `(?:${BARE}|${QUOTED})`;
-const NAME_PATTERN = new RegExp(String.raw`^${PART}(?:\.${PART})*$`, 'u');
-const QUOTED_NAME_PATTERN = new RegExp(`^(?:${QUOTED})$`, 'u');
+const PATTERNS = /* @__PURE__ */ createPatterns();
+
+function createPatterns(): { readonly name: RegExp; readonly quotedName: RegExp } {
+  const bare = '[A-Za-z_][A-Za-z0-9_$]*';
+  const quotable = String.raw`(?:[\p{L}\p{M}\p{N}_ .]|-(?!-))+`;
+  const quoted = String.raw`"${quotable}"|\x60${quotable}\x60|\[${quotable}\]`;
+  const part = `(?:${bare}|${quoted})`;
+  return {
+    name: new RegExp(String.raw`^${part}(?:\.${part})*$`, 'u'),
+    quotedName: new RegExp(`^(?:${quoted})$`, 'u'),
+  };
+}
 
 /** Accepts bare and quoted identifiers, joined by dots. @throws TypeError for anything else */
 export function checkIdentifier(name: string): string {
-  if (typeof name === 'string' && NAME_PATTERN.test(name)) return name;
+  if (typeof name === 'string' && PATTERNS.name.test(name)) return name;
   throw new TypeError(
     `${JSON.stringify(name)} is not a valid table or column name. Write it as in your SQL: orders, billing."Invoice", ` +
       '`order` or [order]. Quotes may enclose letters, digits, underscores, spaces, dots and single hyphens.',
@@ -27,5 +33,5 @@ export function checkIdentifier(name: string): string {
  * a string, and so does SQLite if there is no such column. The condition could then match every row.
  */
 export function qualifyColumn(table: string, column: string): string {
-  return QUOTED_NAME_PATTERN.test(checkIdentifier(column)) ? `${checkIdentifier(table)}.${column}` : column;
+  return PATTERNS.quotedName.test(checkIdentifier(column)) ? `${checkIdentifier(table)}.${column}` : column;
 }

@@ -71,20 +71,17 @@ function lockByUpdate(table: string, marks: readonly StoredMark[]): string {
   return `UPDATE ${table} SET token = token WHERE ${matchMarks(marks)} RETURNING name, entry`;
 }
 
-function createOnConflictSql(uniqueValue: string, nowSeconds: string): Pick<Dialect, 'probe' | 'upsert'> {
-  return {
-    probe: `SELECT ${uniqueValue}, ${nowSeconds}`,
-    upsert(table, { names, token, holderId, replaces }) {
-      const rows = names.map(
-        (name) => `('${name}', ${token}, '${holderId}' || ${uniqueValue}, ${nowSeconds})`,
-      );
-      return (
-        `INSERT INTO ${table} AS mark (${COLUMNS}) VALUES ${rows.join(', ')} ` +
-        'ON CONFLICT (name) DO UPDATE SET token = excluded.token, entry = excluded.entry, entered = excluded.entered ' +
-        `WHERE mark.token < excluded.token OR mark.entry IN (${formatList(replaces)}) RETURNING name, entry`
-      );
-    },
-  };
+function upsertOnConflict(
+  table: string,
+  { names, token, holderId, replaces }: NewMarks,
+  { uniqueValue, nowSeconds }: { uniqueValue: string; nowSeconds: string },
+): string {
+  const rows = names.map((name) => `('${name}', ${token}, '${holderId}' || ${uniqueValue}, ${nowSeconds})`);
+  return (
+    `INSERT INTO ${table} AS mark (${COLUMNS}) VALUES ${rows.join(', ')} ` +
+    'ON CONFLICT (name) DO UPDATE SET token = excluded.token, entry = excluded.entry, entered = excluded.entered ' +
+    `WHERE mark.token < excluded.token OR mark.entry IN (${formatList(replaces)}) RETURNING name, entry`
+  );
 }
 
 const MYSQL: Dialect = {
@@ -115,10 +112,16 @@ const MYSQL: Dialect = {
   rejectTransaction: 'SET TRANSACTION READ WRITE',
 };
 
+// This calls nothing when it loads, so bundlers can leave it out.
 export const DIALECTS: Readonly<Record<SqlDialect, Dialect>> = {
   postgres: {
-    ...createOnConflictSql('gen_random_uuid()', 'EXTRACT(EPOCH FROM now())'),
     databases: 'PostgreSQL 13 or later',
+    probe: 'SELECT gen_random_uuid(), EXTRACT(EPOCH FROM now())',
+    upsert: (table, marks) =>
+      upsertOnConflict(table, marks, {
+        uniqueValue: 'gen_random_uuid()',
+        nowSeconds: 'EXTRACT(EPOCH FROM now())',
+      }),
     hasReturning: true,
     // An UPDATE locks rows in whatever order it finds them.
     lockMarks: (table, marks) =>
@@ -130,8 +133,10 @@ export const DIALECTS: Readonly<Record<SqlDialect, Dialect>> = {
   },
   mysql: MYSQL,
   sqlite: {
-    ...createOnConflictSql('hex(randomblob(16))', 'unixepoch()'),
     databases: 'SQLite 3.38 or later',
+    probe: 'SELECT hex(randomblob(16)), unixepoch()',
+    upsert: (table, marks) =>
+      upsertOnConflict(table, marks, { uniqueValue: 'hex(randomblob(16))', nowSeconds: 'unixepoch()' }),
     // Sequelize drops the rows of an INSERT. RETURNING is still needed, because better-sqlite3's all() throws without it.
     hasReturning: false,
     // SQLite has no FOR UPDATE, and only a write takes its write lock.

@@ -30,7 +30,7 @@ export interface TransactionFenceOptions<Tx, TxOptions = never> {
   readonly table?: string;
 }
 
-const OPTION_NAMES = optionNames<TransactionFenceOptions<unknown>>({
+const OPTION_NAMES = /* @__PURE__ */ optionNames<TransactionFenceOptions<unknown>>({
   dialect: true,
   query: true,
   transaction: true,
@@ -65,13 +65,16 @@ export interface FencedCallOptions extends Omit<LockOptions, 'shared' | 'permits
 }
 
 const MAX_RETRIES = 100;
-const CALL_OPTION_NAMES = [...LOCK_OPTION_NAMES, 'retries'] as (keyof FencedCallOptions)[];
 
 export function parseCallOptions(options: FencedCallOptions = {}): {
   readonly retries: number;
   readonly lockOptions: LockOptions;
 } {
-  assertKnownOptionNames(options, CALL_OPTION_NAMES, 'fence.using');
+  assertKnownOptionNames(
+    options,
+    [...LOCK_OPTION_NAMES, 'retries'] as (keyof FencedCallOptions)[],
+    'fence.using',
+  );
   const { retries = 0, ...lockOptions } = options;
   return { retries: checkInteger('retries', retries, 0, MAX_RETRIES), lockOptions };
 }

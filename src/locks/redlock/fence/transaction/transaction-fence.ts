@@ -57,7 +57,7 @@ interface OpenTransaction {
   readonly transaction: { readonly isRunning: boolean };
 }
 
-const openTransactions = new Scopes<OpenTransaction>();
+const openTransactions = /* @__PURE__ */ new Scopes<OpenTransaction>();
 
 /** A fence for SQL transactions. Create one with {@link transactionFence}. */
 export class TransactionFence<Tx, TxOptions = never> {

@@ -24,7 +24,7 @@ type CallState =
   /** The attempt has failed with an error that guarantees that nothing was written, so no transaction may start any more. */
   | { readonly kind: 'revoked'; readonly error: unknown };
 
-const runningCallbacks = new Scopes<TransactionLog>();
+const runningCallbacks = /* @__PURE__ */ new Scopes<TransactionLog>();
 
 /** Returns the logs of the running callbacks that the caller is inside of. */
 export function findCallerLogs(): readonly TransactionLog[] {
