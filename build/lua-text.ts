@@ -11,9 +11,8 @@ import { compactLua } from './compact-lua.ts';
 export const LOCK_SCRIPT = /[\\/]lua[\\/]locks[\\/][\w-]+\.lua$/;
 
 /** Consecutive lines of one file, up to its next `@include` or its end. They are the same in every script. */
-export interface LuaFragment {
+interface LuaFragment {
   readonly file: string;
-  readonly firstLine: number;
   text: string;
 }
 
@@ -22,7 +21,7 @@ export interface LuaFragment {
  * comment that names the file.
  * @throws Error if an included file is missing
  */
-export function readLuaFragments(script: string): readonly LuaFragment[] {
+function readLuaFragments(script: string): readonly LuaFragment[] {
   const { text, includeErrors, origins } = readExpandedSync(
     script,
     (each) => readAndDecode(each, 'the script').text,
@@ -32,11 +31,11 @@ export function readLuaFragments(script: string): readonly LuaFragment[] {
   let open: LuaFragment | undefined;
   // A checkout with CRLF line endings must produce the same SHA-1.
   for (const [index, line] of text.split(/\r?\n/).entries()) {
-    const { file, line: firstLine } = origins[index]!;
+    const { file } = origins[index]!;
     const shown = line.replace(/^--- @include "(.+)"$/, '-- $1.lua');
     if (open?.file === file) open.text += `\n${shown}`;
     else {
-      open = { file, firstLine, text: shown };
+      open = { file, text: shown };
       fragments.push(open);
     }
     if (parseIncludeLine(file, line) !== undefined) open = undefined;

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import ts from 'typescript';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { readLuaFragments, readShippedLua } from '../../build/lua-text.ts';
+import { readShippedLua } from '../../build/lua-text.ts';
 import { findOnPath } from '../support/installed.ts';
 import { filesBelow, ROOT, readProjectFile } from '../support/project-files.ts';
 import { RedisProcess } from '../support/redis/redis-process.ts';
@@ -16,6 +16,9 @@ const MAX_INSTALLED_BYTES = 2_000_000;
 const LOCK_SCRIPTS = readdirSync(join(ROOT, 'lua/locks'))
   .filter((name) => name.endsWith('.lua'))
   .map((name) => join(ROOT, 'lua/locks', name));
+const INCLUDED_FILES = ['part', 'check'].flatMap((name) =>
+  filesBelow(join(ROOT, 'lua/locks', name), /\.lua$/),
+);
 
 const readManifest = (name: string) => JSON.parse(readFileSync(tool(`${name}/package.json`), 'utf8'));
 const node = (...args: readonly string[]) => run(APP, process.execPath, ...args);
@@ -76,7 +79,11 @@ describe('the package', () => {
           );
         },
       );
-      const lua = LOCK_SCRIPTS.flatMap(readLuaFragments).map(({ text }) => text.replace(/[\\`]/g, '\\$&'));
+      const lua = [...LOCK_SCRIPTS, ...INCLUDED_FILES].flatMap((file) =>
+        readProjectFile(file)
+          .split(/^--- @include .+$/m)
+          .map((text) => text.trim().replace(/[\\`]/g, '\\$&')),
+      );
       expect(comments.length).toBeGreaterThan(20);
       expect([...comments, ...lua].filter((line) => !code.includes(line))).toEqual([]);
     },
