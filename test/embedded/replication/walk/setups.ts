@@ -97,6 +97,12 @@ const FAILING_BITFIELDS = /^BITFIELD .* FAIL /;
 const FLUSHALL = /^FLUSHALL/;
 /** A lagging Redis 8.8 replica deletes a field that has expired by its own clock, even if its master has saved it in time. */
 const SHORT_FIELD_TTLS = new RegExp(`^(H(P?EXPIRE|[GS]ETEX) (?!.* ${LONG_TTL_SECONDS} )|RESTORE )`);
+/** Redis leaves the order of equal weights to chance, and each replica sorts again. */
+const STORED_SORT_TIES = /^SORT (?=.* BY )(?=.* ALPHA).* STORE /;
+/** Redis 8.8 doesn't propagate an XDELEX that only removes the references to an entry that is already gone. */
+const DANGLING_REFERENCES = /^XDELEX .* DELREF /;
+/** If MSETEX names a key twice with a past time, Redis 8.8 propagates a DEL first, after which XX fails on the replica. */
+const CONDITIONAL_PAST_TIMES = /^MSETEX (?=.* XX).* [EP]XAT /;
 /** In Redis, DEBUG RELOAD drops expired keys without telling the replicas. */
 const UNSAFE_STEPS = ['reload', 'crash after FLUSHALL'];
 
@@ -105,7 +111,14 @@ function withRealServer(compat: CompatServer, server: ServerName, ...avoided: Re
     compat,
     server,
     without: UNSAFE_STEPS,
-    avoids: matching(MODULE_COMMANDS, STORED_DISTANCES, FAILING_BITFIELDS, FLUSHALL, ...avoided),
+    avoids: matching(
+      MODULE_COMMANDS,
+      STORED_DISTANCES,
+      FAILING_BITFIELDS,
+      STORED_SORT_TIES,
+      FLUSHALL,
+      ...avoided,
+    ),
   };
   return {
     [compat]: withProcesses({ ...lineup, programs: ['tidelock', server, 'tidelock', server] }),
@@ -117,7 +130,13 @@ function withRealServer(compat: CompatServer, server: ServerName, ...avoided: Re
 export const SOCKET_SETUPS: Setups = {
   tidelock: withProcesses({ programs: ['tidelock', 'tidelock', 'tidelock', 'tidelock'] }),
   ...withRealServer('redis-7.0', 'redis-server'),
-  ...withRealServer('redis-8.8', 'redis-server-8.8', SHORT_FIELD_TTLS),
+  ...withRealServer(
+    'redis-8.8',
+    'redis-server-8.8',
+    SHORT_FIELD_TTLS,
+    DANGLING_REFERENCES,
+    CONDITIONAL_PAST_TIMES,
+  ),
   ...withRealServer('valkey-9.1', VALKEY_9),
 };
 

@@ -104,6 +104,13 @@ function describeGroup<Node extends GroupNode>(
   return { common: { clock, nodes, heal, describe, close: () => group.close() }, steps, on, walkNodeOf };
 }
 
+/** Returns a node, its master, that one's master, and so on. */
+function listChainOf(node: ReplicaSetNode): ReadonlySet<ReplicaSetNode> {
+  const chain = new Set([node]);
+  for (const { master } of chain) if (master !== undefined) chain.add(master);
+  return chain;
+}
+
 export async function startReplicaSet(dice: Dice): Promise<Topology> {
   const clock = new SimulationClock(dice.below(2 ** 30));
   const config = { ...drawConfig(dice), 'repl-backlog-ttl': '3' };
@@ -113,7 +120,7 @@ export async function startReplicaSet(dice: Dice): Promise<Topology> {
   let snapshot = group.master.engine.snapshot();
   const chain = async (node: ReplicaSetNode, walk: Walk) => {
     const master = dice.pick(group.nodes);
-    if (!node.isRunning || node.role === 'master' || master === node || master.master === node) return;
+    if (!node.isRunning || node.role === 'master' || listChainOf(master).has(node)) return;
     walk.note(`to ${walkNodeOf(master).name}`);
     if (dice.chance(0.5)) await call(walkNodeOf(node), 'REPLICAOF', 'NO', 'ONE');
     await call(walkNodeOf(node), 'REPLICAOF', master.host, master.port);
