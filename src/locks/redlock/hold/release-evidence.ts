@@ -57,9 +57,10 @@ export class ReleaseEvidence {
     // Readers raise the counter too, so it proves nothing to another reader.
     const counter = deadline.claim.mode === 'shared' ? 0 : missing.counter;
     const hasSuccessor = Math.max(missing.holderToken, counter) > token;
-    // A quorum gives a flushed server a grace period. A single server gets none.
-    const isOpen = missing.server === 'open' || (missing.server === 'empty' && batchers.length === 1);
-    if (!hasSuccessor && !isOpen) return;
+    // In a quorum, the next holder can reclaim the lock on a paused server before this release gets there.
+    const isLoss =
+      missing.server === 'open' || (batchers.length === 1 && (missing.server === 'empty' || hasSuccessor));
+    if (!isLoss) return;
     const verdicts = this.#verdicts;
     verdicts.push({ instance: batchers[index]!.instance.name, kind: 'lost' });
     if (this.#completesQuorum(verdicts.length)) this.#lock.onFoundLost([...verdicts]);

@@ -64,6 +64,14 @@ export const QUORUMS = {
     small: [1, 0, 1, 1],
     large: [2, 0, 1, 1],
   },
+  'three servers, hand-over in a grace period': {
+    ...THREE,
+    setup: [...WARM_THREE, 'c2 tries to acquire', 'c1 acquires for a minute with a few retries'],
+    moves: ['release', ...RESTARTS, 'wait for a deadline'],
+    quick: [1, 1, 0, 0],
+    small: [1, 1, 1, 0],
+    large: [1, 1, 1, 1],
+  },
   'three servers, readers': {
     ...THREE,
     setup: [...WARM_THREE, 'c1 tries to read'],

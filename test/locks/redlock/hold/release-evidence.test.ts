@@ -380,6 +380,20 @@ describe('a healthy holder is not told', () => {
     expect(locks.counters.losses).toBe(0);
   });
 
+  it('if its release reaches a server in a grace period after the next holder has reclaimed the lock there', async () => {
+    const { pod, engines, clock } = createService(3, { spareAfterMs: 0 });
+    const locks = pod();
+    const call = locks.using('a', async ({ token }) => {
+      await clock.sleep(20);
+      // The rival won with the first server, which never had the lock, and with the second once that was released.
+      for (const engine of [engines[0]!, engines[2]!])
+        engine.call('SET', 'lock:{a}', `rival@|${token + 1}`, 'PX', 10_000);
+      engines[2]!.call('HSET', 'lock:record', 'until', String(clock.nowMs() + 10_000));
+      return 'done';
+    });
+    expect([await clock.advanceUntil(call), locks.counters.losses]).toEqual(['done', 0]);
+  });
+
   it('if too few servers have lost the lock for another client to get it', async () => {
     const service = createService(5, { tolerate: { dataLoss: 1 } });
     const remove = () => service.engines.slice(0, 2).map((engine) => engine.call('DEL', 'lock:{a}'));
