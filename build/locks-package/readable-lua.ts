@@ -42,7 +42,7 @@ function toTemplate(file: string, text: string): { imports: string; template: st
     if (included === undefined) return escapeTemplate(line);
     const path = relative(LOCKS_DIRECTORY, included).replaceAll('\\', '/');
     imports += `import { ${toName(path)} } from 'lua:${path}';`;
-    return `--- @include \${${toName(path)}}`;
+    return `-- \${${toName(path)}}`;
   });
   return { imports, template: `\`${lines.join('\n')}\`` };
 }
