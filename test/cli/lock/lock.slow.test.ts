@@ -178,6 +178,11 @@ it.each([
   expect(await cli.run(args)).toEqual({ code: 75, stdout: '', stderr: '' });
 });
 
+it('prints the warnings that it has held back if an option is invalid', async () => {
+  const { stderr } = await cli.run(['lock', 'job', '--max-hold', '9000000000', '-n', '-q', ...node('')]);
+  expect(stderr).toMatch(/^Warning: a duration without a unit.*\n.*9000000000000/);
+});
+
 it('lists every kind of lock, escapes control characters in labels, and writes nothing to Redis', async () => {
   expect((await cli.run(['locks'], '', { REDIS_URL: url })).stdout).toBe('No locks are held.\n');
   const label = '\u001b[2Jpod\n1';
