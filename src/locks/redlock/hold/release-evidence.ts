@@ -2,19 +2,24 @@
  * Decides what it means that a release hasn't found its lock. A lock that is held briefly is never confirmed, so nothing else
  * can tell its holder of a loss.
  *
- * A healthy lock is missing too if its release arrives after the TTL, or runs twice because the client has resent it. So an
- * answer is only evidence if it comes before the holder's deadline, from a checked server, and without a reconnect in between.
+ * A healthy lock is missing too if its release arrives after the TTL, or runs twice. So an answer is only evidence if it comes
+ * before the holder's deadline, from a checked server, and without a reconnect or another release in between.
+ *
+ * In a quorum, a release reaches the servers one after another. The caller that gets the lock through it can reclaim the lock on a
+ * server in a grace period before the release arrives there. So a server proves nothing if it has had one since the grant.
  */
 import type { Holder } from '../core/holder.ts';
 import { isQuorum } from '../core/quorum.ts';
 import { readClocks, remainingMs } from '../core/validity.ts';
 import type { Verdict } from '../error.ts';
 import { parseMissingLock } from '../failure/release-vote.ts';
+import type { Grant } from '../voting/grant.ts';
 import { countReconnects, type QuorumContext } from '../voting/quorum-context.ts';
 
 /** The lock that is being released. Each method is called at most once, possibly after the release has resolved. */
 export interface LossListener {
   readonly holder: Holder;
+  readonly grant: Grant;
   /** Called when enough servers lack the lock that another client could have acquired it. */
   onFoundLost(verdicts: readonly Verdict[]): void;
   /** Called afterwards, if enough of them also show that another client has. */
@@ -57,9 +62,11 @@ export class ReleaseEvidence {
     // Readers raise the counter too, so it proves nothing to another reader.
     const counter = deadline.claim.mode === 'shared' ? 0 : missing.counter;
     const hasSuccessor = Math.max(missing.holderToken, counter) > token;
-    // In a quorum, the next holder can reclaim the lock on a paused server before this release gets there.
     const isLoss =
-      missing.server === 'open' || (batchers.length === 1 && (missing.server === 'empty' || hasSuccessor));
+      batchers.length === 1
+        ? missing.server !== 'paused' || hasSuccessor
+        : missing.server === 'open' &&
+          batchers[index]!.graceEndsAtMs < this.#lock.grant.lease.since.monotonicMs;
     if (!isLoss) return;
     const verdicts = this.#verdicts;
     verdicts.push({ instance: batchers[index]!.instance.name, kind: 'lost' });
@@ -74,6 +81,7 @@ export class ReleaseEvidence {
     return (
       batcher.instance.showsResends?.() === true &&
       countReconnects(this.#context) === this.#facts.reconnectCount &&
+      !this.#lock.grant.pendingReleases.extraReleases.includes(index) &&
       batcher.hasChecked(claim.resources[0]!.lock) &&
       remainingMs(lease, readClocks(settings.world)) > 0
     );

@@ -111,6 +111,8 @@ interface InFlightCall extends HealthSample {
 }
 
 export class RequestBatcher {
+  /** When the last grace period that a check has found ends, on the monotonic clock. */
+  graceEndsAtMs = Number.NEGATIVE_INFINITY;
   readonly instance: Instance;
   readonly health: ServerHealth;
   readonly #options: BatcherOptions;
@@ -287,7 +289,9 @@ export class RequestBatcher {
     if (this.#checklist !== undefined)
       warnOfUnsafeSetup({ instance, traits, isSharded, isUnknown }, this.#checklist);
     this.#checklist = undefined;
-    if (graceLeftMs > 0) this.#options.onGracePeriod?.(record, graceLeftMs);
+    if (graceLeftMs === 0) return;
+    this.graceEndsAtMs = Math.max(this.graceEndsAtMs, this.#options.world.monotonicMs() + graceLeftMs);
+    this.#options.onGracePeriod?.(record, graceLeftMs);
   }
 
   #enableSlotRecords(): void {

@@ -16,6 +16,8 @@ export class PendingReleases {
   wasAcquireResent = false;
   /** The request that undoes an unused grant, if that isn't a plain release. */
   undoRequest: Request | undefined;
+  /** The instances that were sent a release besides the holder's own, which it can overtake. */
+  readonly extraReleases: number[] = [];
   readonly #context: QuorumContext;
   readonly #claim: Claim;
   readonly #ttlMs: number;
@@ -83,6 +85,7 @@ export class PendingReleases {
    * needs to be notified.
    */
   releaseUnusedGrant(instance: number): void {
+    this.extraReleases.push(instance);
     this.send(instance, this.undoRequest ?? releaseRequest(this.#claim, 'nobody', this.#ttlMs));
   }
 

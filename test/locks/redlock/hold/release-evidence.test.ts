@@ -6,6 +6,7 @@ import assert from 'node:assert';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { Command, Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { engineInstance } from '../../../../src/client/engine/adapter.ts';
 import type { Engine } from '../../../../src/index.ts';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import {
@@ -380,18 +381,47 @@ describe('a healthy holder is not told', () => {
     expect(locks.counters.losses).toBe(0);
   });
 
-  it('if its release reaches a server in a grace period after the next holder has reclaimed the lock there', async () => {
-    const { pod, engines, clock } = createService(3, { spareAfterMs: 0 });
-    const locks = pod();
-    const call = locks.using('a', async ({ token }) => {
-      await clock.sleep(20);
-      // The rival won with the first server, which never had the lock, and with the second once that was released.
-      for (const engine of [engines[0]!, engines[2]!])
-        engine.call('SET', 'lock:{a}', `rival@|${token + 1}`, 'PX', 10_000);
-      engines[2]!.call('HSET', 'lock:record', 'until', String(clock.nowMs() + 10_000));
-      return 'done';
+  it.each([
+    ['is still in its grace period', 1_000],
+    ['has ended its grace period since', 11_000],
+  ])(
+    'if the next holder has reclaimed the lock ahead of the release, on a server that %s',
+    async (_, workMs) => {
+      const { pod, engines, clock } = createService(3, { spareAfterMs: 0 });
+      const [lacking, , restarted] = engines as [Engine, Engine, Engine];
+      const locks = pod();
+      const call = locks.using('a', async ({ token }) => {
+        await restarted.restart({ memory: 'kept' });
+        await clock.sleep(workMs);
+        // The rival has won with a server that lacked the lock, and with the one that the release reached first.
+        for (const engine of [lacking, restarted])
+          engine.call('SET', 'lock:{a}', `rival@|${token + 1}`, 'PX', 10_000);
+        return restarted.call('HEXISTS', 'lock:record', 'until');
+      });
+      expect([await clock.advanceUntil(call), locks.counters.losses]).toEqual([Number(workMs < 10_000), 0]);
+    },
+  );
+
+  it('if its release is overtaken by the one that follows a late renewal', async () => {
+    const { pod, engines, clock } = createService();
+    const direct = engineInstance(engines[0]!, 'redis');
+    const releases: string[] = [];
+    const evaluate: typeof direct.evaluate = async (script, keys, args) => {
+      const isRelease = ['release', 'unlock'].some((name) => script.name.startsWith(name));
+      // This is the extra round trip after NOSCRIPT.
+      if (isRelease && releases.push(script.name) === 1) await clock.sleep(400);
+      const reply = await direct.evaluate(script, keys, args);
+      if (script.name.startsWith('extend')) await clock.sleep(50);
+      return reply;
+    };
+    const locks = pod(() => ({ ...direct, evaluate }));
+    const call = locks.using('a', async (lock) => {
+      lock.extend().catch(() => {});
+      await clock.sleep(10);
     });
-    expect([await clock.advanceUntil(call), locks.counters.losses]).toEqual(['done', 0]);
+    await clock.advanceUntil(call);
+    await clock.advanceAsync(1_000);
+    expect([releases.length > 1, locks.counters.losses]).toEqual([true, 0]);
   });
 
   it('if too few servers have lost the lock for another client to get it', async () => {
