@@ -101,13 +101,8 @@ export const IMPOSSIBLE: readonly (readonly [Pattern, why: string])[] = [
   [{ option: ['appendfsync always'], deployment: ['Kvrocks'] }, 'Kvrocks has no AOF'],
 ];
 
-/** The combinations that tidelock rejects at first use, whatever the event. */
+/** The combinations that tidelock rejects at first use, whatever the event. If several match, the first gives the error. */
 export const REFUSED: readonly { when: Pattern; error: RegExp; why: string }[] = [
-  {
-    when: { api: ['drop-in'], deployment: ['sharded twemproxy'] },
-    error: /a proxy in front of several shards/,
-    why: 'redlock and the drop-in would store a lock on different shards. If no process uses redlock, set `allowShardingProxy: true`. Up to eight names can succeed before the error, if both would store them on the same shard',
-  },
   {
     when: { api: ['GLIDE'], option: ['waitForDisk'] },
     error: /does not support waitForDisk/,
@@ -122,6 +117,11 @@ export const REFUSED: readonly { when: Pattern; error: RegExp; why: string }[] =
     when: { option: ['waitForDisk'], deployment: PROXIES },
     error: /closes the connection when it receives INFO/,
     why: "twemproxy doesn't pass `WAITAOF` on",
+  },
+  {
+    when: { api: ['drop-in'], deployment: ['sharded twemproxy'] },
+    error: /a proxy in front of several shards/,
+    why: 'redlock and the drop-in would store a lock on different shards. If no process uses redlock, set `allowShardingProxy: true`. Up to eight names can succeed before the error, if both would store them on the same shard',
   },
   {
     when: { option: ['waitForDisk'], deployment: ['Kvrocks'] },
