@@ -90,7 +90,8 @@ export interface Hold {
 
 /** An event that the application sees. */
 export type Report =
-  | { readonly kind: 'granted' | 'adopted' | 'ran' | 'lost' | 'extended'; readonly hold: Hold }
+  | { readonly kind: 'granted' | 'adopted' | 'ran' | 'extended'; readonly hold: Hold }
+  | { readonly kind: 'lost'; readonly hold: Hold; readonly isFoundByRelease?: true }
   /** `using` has thrown, although its callback returned while it held the lock. */
   | { readonly kind: 'threw'; readonly hold: Hold; readonly error: string }
   | { readonly kind: 'transferred'; readonly ticket: string; readonly ttlMs: number; readonly value: string }

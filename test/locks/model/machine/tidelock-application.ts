@@ -79,7 +79,7 @@ export class TidelockApplication extends Application<TidelockHandle> {
   /** Also reports a loss that a release has revealed. */
   override observe(): Hold | undefined {
     if (this.#released !== undefined && this.#locks.counters.losses > this.#released.losses) {
-      this.reports.push({ kind: 'lost', hold: this.#released.hold });
+      this.reports.push({ kind: 'lost', hold: this.#released.hold, isFoundByRelease: true });
       this.#released = undefined;
     }
     return super.observe();

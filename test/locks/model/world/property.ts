@@ -1,7 +1,8 @@
 /** The safety properties. They are checked after every step, and only use what the applications are told. */
 import type { Hold, Report } from '../machine/protocol.ts';
-import { PERMITS } from './assumption.ts';
+import { PERMITS, RETURN_WITHIN_MS } from './assumption.ts';
 import { entriesOf } from './host.ts';
+import { mustReturn } from './invariant.ts';
 import type { Run } from './run.ts';
 import { neighbourOf, optionsOf } from './setting.ts';
 import type { Ledger } from './state.ts';
@@ -146,6 +147,9 @@ function faultIn(run: Run, client: number, report: Report): readonly [Property, 
   if ((report.hold.slot ?? 0) >= PERMITS)
     return ['one holder', "gets a permit that the semaphore doesn't have"];
   if (report.kind === 'extended') return undefined;
+  // `holders-return`: a release that arrives after the grace period reports, correctly, that the server had lost the lock.
+  if (report.kind === 'lost' && report.isFoundByRelease === true && isReleaseLate(run, client, report.hold))
+    run.breaks('holders-return');
   if (report.kind === 'lost')
     return mayBeLost(state.ledger, report.hold)
       ? undefined
@@ -168,6 +172,12 @@ function faultIn(run: Run, client: number, report: Report): readonly [Property, 
   return isOvertaken || isIncreasing(state.ledger, report.hold)
     ? undefined
     : ['increasing tokens', 'gets a fencing token that is not larger than an earlier one'];
+}
+
+function isReleaseLate(run: Run, client: number, hold: Hold): boolean {
+  const { ledger, nowMs } = run.state;
+  const isLate = nowMs > run.client(client).calledAtMs + RETURN_WITHIN_MS;
+  return isLate && ledger.hasLoss && mustReturn(run, client, hold);
 }
 
 /** `tolerate` keeps others out, but without a grace period the holder can't reclaim its lock. */
