@@ -85,6 +85,7 @@ export class LockConfirmer implements WatchedLock {
         const vote = parseExtensionVote(answer);
         unanswered[index] = 0;
         verdicts[index] = { instance: batcher.instance.name, ...vote };
+        batcher.noteGracePeriod(answer);
         this.#notifyWatcher(index, vote, graceEndIn(answer));
         // Until a quorum of instances reports that they no longer have the lock, no other client can acquire it.
         const isLost = isQuorum(quorum, verdicts.filter(({ kind }) => kind === 'lost').length);

@@ -6,7 +6,7 @@
  * before the holder's deadline, from a checked server, and without a reconnect or another release in between.
  *
  * In a quorum, a release reaches the servers one after another. The caller that gets the lock through it can reclaim the lock on a
- * server in a grace period before the release arrives there. So a server proves nothing if it has had one since the grant.
+ * server in a grace period before the release arrives there. So a server proves nothing if it has reported one since the last renewal.
  */
 import type { Holder } from '../core/holder.ts';
 import { isQuorum } from '../core/quorum.ts';
@@ -57,16 +57,17 @@ export class ReleaseEvidence {
   add(answer: unknown, index: number): void {
     const missing = parseMissingLock(answer);
     if (missing === undefined || !this.#isTrustworthy(index)) return;
-    const { batchers } = this.#context;
+    const { batchers, hasCluster } = this.#context;
     const { token, deadline } = this.#lock.holder;
+    // A renewal on a cluster doesn't report a grace period.
+    const { since } = (hasCluster ? this.#lock.grant : deadline).lease;
     // Readers raise the counter too, so it proves nothing to another reader.
     const counter = deadline.claim.mode === 'shared' ? 0 : missing.counter;
     const hasSuccessor = Math.max(missing.holderToken, counter) > token;
     const isLoss =
       batchers.length === 1
         ? missing.server !== 'paused' || hasSuccessor
-        : missing.server === 'open' &&
-          batchers[index]!.graceEndsAtMs < this.#lock.grant.lease.since.monotonicMs;
+        : missing.server === 'open' && batchers[index]!.graceSeenAtMs < since.monotonicMs;
     if (!isLoss) return;
     const verdicts = this.#verdicts;
     verdicts.push({ instance: batchers[index]!.instance.name, kind: 'lost' });

@@ -22,7 +22,7 @@ import type { ReplyTags } from '../core/reply-tag.ts';
 import type { CallArguments, Request } from '../core/request.ts';
 import { type CheckResult, RestartCheck, type RestartPolicy } from '../core/restart-check.ts';
 import type { Scripts } from '../core/script.ts';
-import { parseVote } from '../core/vote.ts';
+import { graceEndIn, parseVote } from '../core/vote.ts';
 import { EndOfTickQueue } from '../scheduling/end-of-tick-queue.ts';
 import { Backlog, type BacklogEntry } from './backlog.ts';
 import { type Checklist, warnOfUnsafeSetup } from './checklist.ts';
@@ -111,8 +111,8 @@ interface InFlightCall extends HealthSample {
 }
 
 export class RequestBatcher {
-  /** When the last grace period that a check has found ends, on the monotonic clock. */
-  graceEndsAtMs = Number.NEGATIVE_INFINITY;
+  /** When an extension or a confirmation last found a grace period here, on the monotonic clock. */
+  graceSeenAtMs = Number.NEGATIVE_INFINITY;
   readonly instance: Instance;
   readonly health: ServerHealth;
   readonly #options: BatcherOptions;
@@ -268,6 +268,11 @@ export class RequestBatcher {
       : this.#slotRecords.recordKeyInSlotOf(key);
   }
 
+  /** Records the grace period that an answer of extend.lua names, if any. */
+  noteGracePeriod(answer: unknown): void {
+    if (graceEndIn(answer) !== undefined) this.graceSeenAtMs = this.#options.world.monotonicMs();
+  }
+
   async close(): Promise<void> {
     this.#releaseRetries.close();
     this.#probeSchedule.close();
@@ -289,9 +294,7 @@ export class RequestBatcher {
     if (this.#checklist !== undefined)
       warnOfUnsafeSetup({ instance, traits, isSharded, isUnknown }, this.#checklist);
     this.#checklist = undefined;
-    if (graceLeftMs === 0) return;
-    this.graceEndsAtMs = Math.max(this.graceEndsAtMs, this.#options.world.monotonicMs() + graceLeftMs);
-    this.#options.onGracePeriod?.(record, graceLeftMs);
+    if (graceLeftMs > 0) this.#options.onGracePeriod?.(record, graceLeftMs);
   }
 
   #enableSlotRecords(): void {

@@ -105,6 +105,7 @@ export class RoundRunner implements Grant, TimedOperation, GrantOwner {
     if (this.#rivals !== undefined && !isUnavailableVote(vote)) this.lastAnswerMs = this.ballot.elapsedMs;
     // During a grace period, a server extends locks but grants none.
     if (this.#params.request.isAcquisition) this.#healthOf(instance).onVote(vote);
+    else this.#context.batchers[instance]!.noteGracePeriod(answer);
     this.#countVote(instance, vote, false);
     this.#context.overlapCheck?.onAnswer(answer, instance, this.lease.since.monotonicMs);
   };

@@ -241,6 +241,19 @@ describe('if another client acquires the lock during the callback', () => {
     expect([locks.counters.losses, warnings]).toEqual([2, [expect.stringContaining('check the wasHeld')]]);
   });
 
+  it('using rejects if a server of the quorum had a grace period before the last renewal', async () => {
+    const { pod, engines, clock } = createService(3, { spareAfterMs: 0 });
+    const call = pod().using('a', async (lock) => {
+      await engines[2]!.restart({ memory: 'kept' });
+      await clock.sleep(12_000);
+      await pod().using('b', () => clock.sleep(20));
+      await lock.extend();
+      for (const engine of engines.slice(1))
+        engine.call('SET', 'lock:{a}', `rival@|${lock.token + 1}`, 'PX', 10_000);
+    });
+    await expect(clock.advanceUntil(call)).rejects.toThrow(TAKEOVER);
+  });
+
   it("using waits for the slowest server of a quorum, if only that one's answer can prove it", async () => {
     const { pod, everywhere, engines, clock } = createService(3, { spareAfterMs: 0 });
     const locks = pod((engine, index) => engine.connect({ latencyMs: 1 + 2 * index }));
@@ -402,15 +415,37 @@ describe('a healthy holder is not told', () => {
     },
   );
 
+  it.each<[string, (lock: Lock, clock: Service['clock']) => Promise<unknown>]>([
+    ['a confirmation', (_, clock) => clock.sleep(2_500)],
+    ['a renewal', (lock, clock) => lock.extend().then(() => clock.sleep(20))],
+  ])(
+    'if only %s has reported the grace period in which the next holder reclaimed the lock',
+    async (_, work) => {
+      const { pod, engines, clock } = createService(3, { spareAfterMs: 0 });
+      const [lacking, , paused] = engines as [Engine, Engine, Engine];
+      const locks = pod();
+      const call = locks.using('a', async (lock) => {
+        // Behind a proxy, another client can be the only one to check a server that has restarted.
+        paused.call('HSET', 'lock:record', 'until', String(clock.nowMs() + 3_000));
+        await work(lock, clock);
+        for (const engine of [lacking, paused])
+          engine.call('SET', 'lock:{a}', `rival@|${lock.token + 1}`, 'PX', 10_000);
+        paused.call('HDEL', 'lock:record', 'until');
+        return 'done';
+      });
+      expect([await clock.advanceUntil(call), locks.counters.losses]).toEqual(['done', 0]);
+    },
+  );
+
   it('if its release is overtaken by the one that follows a late renewal', async () => {
     const { pod, engines, clock } = createService();
     const direct = engineInstance(engines[0]!, 'redis');
     const releases: string[] = [];
-    const evaluate: typeof direct.evaluate = async (script, keys, args) => {
+    const evaluate: typeof direct.evaluate = async (script, ...rest) => {
       const isRelease = ['release', 'unlock'].some((name) => script.name.startsWith(name));
       // This is the extra round trip after NOSCRIPT.
       if (isRelease && releases.push(script.name) === 1) await clock.sleep(400);
-      const reply = await direct.evaluate(script, keys, args);
+      const reply = await direct.evaluate(script, ...rest);
       if (script.name.startsWith('extend')) await clock.sleep(50);
       return reply;
     };
