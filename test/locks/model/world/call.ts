@@ -4,6 +4,7 @@ import type { ClientState } from '../machine/client.ts';
 import { NAMES } from '../machine/process.ts';
 import type { Acquisition, Operation } from '../machine/protocol.ts';
 import { GRACE_MS, MAX_START_MS, PERMITS, RETRY_MS } from './assumption.ts';
+import { mustReturn } from './invariant.ts';
 import { checkHandOver, isFaultFree } from './liveness.ts';
 import { holdOf } from './property.ts';
 import type { Run } from './run.ts';
@@ -89,8 +90,11 @@ export function makeCall(run: Run, client: number, operation: Operation): void {
     const trusted = losses.flatMap((loss) => names.map((name) => `${loss} ${name}` as const));
     state.ledger = { ...state.ledger, trusted: [...new Set([...state.ledger.trusted, ...trusted])].sort() };
   }
-  // Only these two are timed, and other calls would keep equal states apart.
-  if (operation.kind === 'runOnce' || operation.kind === 'transfer')
+  const { hold } = run.client(client).state.output;
+  const releasesLongLock =
+    operation.kind === 'release' && hold !== undefined && mustReturn(run, client, hold);
+  // Only these are timed, and other calls would keep equal states apart.
+  if (operation.kind === 'runOnce' || operation.kind === 'transfer' || releasesLongLock)
     run.client(client).calledAtMs = state.nowMs;
   run.input(client, { kind: 'call', operation });
 }

@@ -175,9 +175,9 @@ function faultIn(run: Run, client: number, report: Report): readonly [Property, 
 }
 
 function isReleaseLate(run: Run, client: number, hold: Hold): boolean {
-  const { ledger, nowMs } = run.state;
+  const { servers, nowMs } = run.state;
   const isLate = nowMs > run.client(client).calledAtMs + RETURN_WITHIN_MS;
-  return isLate && ledger.hasLoss && mustReturn(run, client, hold);
+  return isLate && servers.some(({ hasLostData }) => hasLostData) && mustReturn(run, client, hold);
 }
 
 /** `tolerate` keeps others out, but without a grace period the holder can't reclaim its lock. */
