@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { AUDITED_MUTANTS } from './mutant.ts';
 import { explain } from './report.ts';
 import { NEEDS } from './scenario/assumption.ts';
-import { scenariosOf, scenarioWithout } from './scenario.ts';
+import { scenarioOf, scenariosOf, scenarioWithout } from './scenario.ts';
 import { type Counterexample, newCaches, search } from './search.ts';
-import { ASSUMPTIONS } from './world/assumption.ts';
+import { ASSUMPTIONS, type Assumption } from './world/assumption.ts';
 import { FAULT_KINDS, MOVES, type MoveKind } from './world/move.ts';
 
 const caches = newCaches();
@@ -46,6 +46,23 @@ it.each(ASSUMPTIONS)(
     expect(counterexample?.property).toBe(NEEDS[assumption][0]);
   },
 );
+
+it('only needs INFO to notice a failback if a process has never seen the master in between', async () => {
+  const propertyFor = async (identity: 'all' | 'witness', clients: number, switchedOff: Assumption[]) => {
+    const scenario = scenarioOf('replica, failback without INFO', 'small', {
+      identity,
+      clients,
+      goals: [],
+      moves: ['try', 'pause', 'failback'],
+      small: [2, 3, 0, 0],
+    });
+    return (await search(scenario, { caches, switchedOff })).counterexample?.property;
+  };
+  expect(await propertyFor('witness', 3, ['identifiable'])).toBe('one holder');
+  expect(await propertyFor('witness', 3, [])).toBeUndefined();
+  expect(await propertyFor('witness', 2, ['identifiable'])).toBeUndefined();
+  expect(await propertyFor('all', 3, ['identifiable'])).toBeUndefined();
+});
 
 it.each(AUDITED_MUTANTS)(
   'the model checker finds a violated guarantee in a deliberately broken lock with $name',

@@ -338,6 +338,7 @@ export function start(
         channels: [],
         hasAnswered: false,
         hasChecked: false,
+        knowsNewMaster: false,
         hasFollowed: false,
         awayAtMs: undefined,
       })),

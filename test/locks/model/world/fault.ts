@@ -8,8 +8,8 @@ import { GRACE_MS, LOADED_KEYS, MAX_START_MS, OLD_MASTER_MS } from './assumption
 import { clockOf, holdersIn, hostKeyOf, hostOf, infoOf, isLockKey, recordKeyOf } from './host.ts';
 import { isOutside, noteOwedLocks } from './invariant.ts';
 import type { Run } from './run.ts';
-import { isDurable, ownRulesOf } from './setting.ts';
-import { dependsOnRecords, type Server, type ServerProcess } from './state.ts';
+import { isDurable, neighbourOf, ownRulesOf } from './setting.ts';
+import { type Client, dependsOnRecords, type Server, type ServerProcess } from './state.ts';
 
 /** The data with which a server comes back: everything, that of its last snapshot, or nothing. */
 export type Memory = 'all' | 'older' | 'none';
@@ -57,7 +57,10 @@ export function failover(run: Run, index: number, memory: Memory, oldMs: number)
   const old = server.master;
   if (oldMs === 0) crash(run, index);
   if (oldMs > OLD_MASTER_MS) run.breaks('old-master-stops');
-  for (const row of state.links) if (row[index]?.to === 'master') row[index].to = 'old';
+  for (const link of state.links.map((row) => row[index]!)) {
+    if (link.to === 'master') link.to = 'old';
+    link.knowsNewMaster = false;
+  }
   const machine = 1 - old.machine;
   replace(
     run,
@@ -84,6 +87,12 @@ export function failover(run: Run, index: number, memory: Memory, oldMs: number)
 export function failback(run: Run, index: number): void {
   const server = run.server(index);
   const old = server.old as ServerProcess;
+  // Without INFO, the old master looks unchanged, except to a client that has seen the new one's record.
+  const isUnaware = ({ status }: Client, client: number) =>
+    status !== 'killed' &&
+    neighbourOf(run.setting, client) === undefined &&
+    !run.link(client, index).knowsNewMaster;
+  if (run.setting.identity === 'witness' && run.state.clients.some(isUnaware)) run.breaks('identifiable');
   crash(run, index);
   replace(run, index, { ...old, term: ++run.state.ids, epoch: run.state.ids });
   server.old = undefined;

@@ -143,7 +143,9 @@ export class Run {
       link.hasAnswered = true;
       const { input, request } = reply as Reply;
       const isOwn = request?.kind === 'script' && !request.isSibling;
-      link.hasChecked ||= isOwn && input.kind === 'reply' && String(input.value).startsWith('checked');
+      const isChecked = isOwn && input.kind === 'reply' && String(input.value).startsWith('checked');
+      link.hasChecked ||= isChecked;
+      link.knowsNewMaster ||= isChecked && link.to === 'master';
       this.input(client, input);
     }
   }

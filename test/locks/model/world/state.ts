@@ -78,6 +78,8 @@ export interface Link {
   hasAnswered: boolean;
   /** Whether the client has received the result of a check, and so would notice a loss. */
   hasChecked: boolean;
+  /** Whether it has received one from the current master since the last failover, and so would notice a failback. */
+  knowsNewMaster: boolean;
   /** Whether the client has followed Sentinel to this connection, and so must pause the old master. */
   hasFollowed: boolean;
   /** When the server came back after a restart or failover, if the client hasn't reached it since. */
@@ -196,6 +198,7 @@ export function keyOf({ nowMs, servers, clients, links, ledger, ids }: State): s
     channels,
     hasAnswered,
     hasChecked,
+    knowsNewMaster,
     hasFollowed,
     awayAtMs,
   } of links.flat())
@@ -208,6 +211,7 @@ export function keyOf({ nowMs, servers, clients, links, ledger, ids }: State): s
       channels,
       hasAnswered,
       hasChecked,
+      knowsNewMaster,
       hasFollowed,
       awayAtMs,
     );
