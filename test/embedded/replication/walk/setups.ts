@@ -103,6 +103,8 @@ const STORED_SORT_TIES = /^SORT (?=.* BY )(?=.* ALPHA).* STORE /;
 const DANGLING_REFERENCES = /^XDELEX .* DELREF /;
 /** If MSETEX names a key twice with a past time, Redis 8.8 propagates a DEL first, after which XX fails on the replica. */
 const CONDITIONAL_PAST_TIMES = /^MSETEX (?=.* XX).* [EP]XAT /;
+/** If Valkey 9.1 copies a hash whose fields have all expired, the copy is empty, and crashes every later fork that saves it. */
+const COPIES = /^COPY /;
 /** In Redis, DEBUG RELOAD drops expired keys without telling the replicas. */
 const UNSAFE_STEPS = ['reload', 'crash after FLUSHALL'];
 
@@ -137,7 +139,7 @@ export const SOCKET_SETUPS: Setups = {
     DANGLING_REFERENCES,
     CONDITIONAL_PAST_TIMES,
   ),
-  ...withRealServer('valkey-9.1', VALKEY_9),
+  ...withRealServer('valkey-9.1', VALKEY_9, COPIES),
 };
 
 /** Pairs tidelock with an earlier release. It leaves out what 0.15 gets wrong by itself, which includes chains. */
