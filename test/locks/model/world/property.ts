@@ -4,7 +4,7 @@ import { PERMITS, RETURN_WITHIN_MS } from './assumption.ts';
 import { entriesOf } from './host.ts';
 import { mustReturn } from './invariant.ts';
 import type { Run } from './run.ts';
-import { neighbourOf, optionsOf } from './setting.ts';
+import { neighbourOf, optionsOf, rateBoundOf } from './setting.ts';
 import type { Ledger } from './state.ts';
 
 export type Property =
@@ -50,7 +50,7 @@ export interface Violation {
   readonly clients?: readonly number[];
 }
 
-/** The allowance for clock drift in a job's schedule. */
+/** The allowance for clock drift in a lock's validity and a ticket's TTL. */
 const DRIFT = 0.99;
 
 /** Checks that no two clients rely on conflicting locks now. */
@@ -158,8 +158,9 @@ function faultIn(run: Run, client: number, report: Report): readonly [Property, 
     return ['one adopter', 'adopts a ticket that has been adopted before'];
   // A run may be half a period early. On one server, that doesn't add up over several runs.
   const periodsAfter = (index: number) => (setting.servers === 1 ? runs.length - index : 1) - 0.5;
+  const shortestPeriodMs = setting.periodMs * (1 - 2 * rateBoundOf(setting));
   const isEarly = (atMs: number, index: number) =>
-    state.nowMs - atMs < periodsAfter(index) * setting.periodMs * DRIFT;
+    state.nowMs - atMs < periodsAfter(index) * shortestPeriodMs;
   if (report.kind === 'ran' && runs.some(isEarly))
     return ['one run per period', 'runs the job again too early'];
   // Without a grace period, a grant from before a loss can arrive after later ones.

@@ -79,9 +79,13 @@ export interface Setting extends Deployment {
 
 const RATE_BOUND = 0.005;
 
-export function rateOf({ fast, options }: Deployment, side: Deployment['fast']): number {
-  const bound = options.clockRateBound ?? RATE_BOUND;
-  return fast === side ? 1 + bound : 1 - bound;
+export function rateBoundOf({ options }: Deployment): number {
+  return options.clockRateBound ?? RATE_BOUND;
+}
+
+export function rateOf(deployment: Deployment, side: Deployment['fast']): number {
+  const bound = rateBoundOf(deployment);
+  return deployment.fast === side ? 1 + bound : 1 - bound;
 }
 
 export function neighbourOf({ clients, neighbours }: Deployment, client: number): Neighbour | undefined {
