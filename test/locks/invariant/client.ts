@@ -45,7 +45,8 @@ interface Instant {
 interface Promises {
   /** The first request for the value. A repeated one doesn't renew the TTL. */
   asked?: { readonly at: Instant; readonly ttlMs: number };
-  granted?: number;
+  /** The granted tokens. A repeated request gets a larger one if the server has found a loss of data meanwhile. */
+  tokens: number[];
   /** The permit that a release has handed over, which needn't be the one that was asked for. */
   slot?: number | undefined;
   raised?: number;
@@ -104,8 +105,9 @@ export class ClientMonitor {
     const { report } = this.#setup;
     const claim = this.#claims.get(lock.value);
     const count = (holds: (promises: Promises) => boolean) => claim?.servers.filter(holds).length ?? 0;
-    const hasToken = ({ granted = Number.POSITIVE_INFINITY, raised, slot = lock.slot }: Promises) =>
-      slot === lock.slot && (granted === lock.token || (granted < lock.token && raised === lock.token));
+    const hasToken = ({ tokens, raised, slot = lock.slot }: Promises) =>
+      slot === lock.slot &&
+      tokens.some((token) => token === lock.token || (token < lock.token && raised === lock.token));
     const isPrompt = (promises: Promises) =>
       hasToken(promises) && (promises.tookMs ?? 0) <= protectedTtlMs / 2;
     if (claim === undefined || !this.#isPromised(claim, lock.remainingMs))
@@ -181,7 +183,7 @@ export class ClientMonitor {
     const { report } = this.#setup;
     const isCopy = script === 'join' || (script === 'share' && token > 0);
     if (ACQUIRING_SCRIPTS.includes(script) && ttlMs > 0 && !isCopy) {
-      const servers = this.#restarts.map((): Promises => ({ leases: [] }));
+      const servers = this.#restarts.map((): Promises => ({ tokens: [], leases: [] }));
       const claim = this.#claims.get(value) ?? {
         identity: String(args),
         ttlMs,
@@ -219,7 +221,7 @@ export class ClientMonitor {
       promises.leases.push({ since: at, ttlMs: request.ttlMs });
     const isCopy = script === 'share' && request.token > 0;
     if (word !== 'granted' || !ACQUIRING_SCRIPTS.includes(script) || isCopy || !promises.asked) return;
-    promises.granted ??= Number(token);
+    promises.tokens.push(Number(token));
     promises.tookMs ??= this.#elapsedMs(promises.asked.at);
     promises.leases.push({ since: promises.asked.at, ttlMs: promises.asked.ttlMs });
   }
@@ -237,7 +239,7 @@ export class ClientMonitor {
       wallMs: Math.min(at.wallMs + laterMs, now.wallMs),
       monotonicMs: Math.min(at.monotonicMs + laterMs, now.monotonicMs),
     };
-    promises.granted = Number(token);
+    promises.tokens = [Number(token)];
     promises.slot = slot === undefined ? undefined : Number(slot);
     promises.leases.push({ since, ttlMs });
   }
