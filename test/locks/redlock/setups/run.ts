@@ -131,6 +131,9 @@ class Run {
     const existingProcess = await start(needsWitness ? { reconnectMs: 50 } : {});
     const original = setup.api === 'drop-in' ? await start({ reconnectMs: 50, isRedlock5: true }) : undefined;
     for (const app of [holder, existingProcess]) await this.#use(app, 'first', LONG_WAIT, assertConfirmed);
+    // The first locks only wait for a majority. Uptimes are whole seconds, so the third server can count as new for one more.
+    if (matches(setup, { deployment: ['three servers'], option: ['quarantineNewServers'] }))
+      await sleep(2_000);
 
     this.stage = 'before the event';
     await prepareLoss(setup, deployment);
