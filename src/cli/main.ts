@@ -5,7 +5,6 @@ import { runLauncher } from './lock/job/launcher.ts';
 import { runWatchdog } from './lock/job/watchdog-process.ts';
 import { createProgram } from './program.ts';
 import { handleClosedOutput, reportFatalError } from './terminal/output.ts';
-import { printQueuedWarnings } from './usage/warning.ts';
 
 const subcommandName = process.argv[2] ?? '';
 const isServer = ['serve', 'cluster', 'sentinel', 'play'].includes(subcommandName);
@@ -17,10 +16,4 @@ else if (subcommandName === 'lock-launcher' && process.platform === 'win32')
   runLauncher(process.argv.slice(3)).catch(reportFatalError);
 // VS Code starts programs with `node -e 'require(…)'`, for which commander would otherwise guess a different argv
 // layout.
-else
-  createProgram(subcommandName)
-    .parseAsync(process.argv, { from: 'node' })
-    .catch((error: unknown) => {
-      printQueuedWarnings();
-      reportFatalError(error);
-    });
+else createProgram(process.argv.slice(2)).parseAsync(process.argv, { from: 'node' }).catch(reportFatalError);

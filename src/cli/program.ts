@@ -31,54 +31,73 @@ import { addServeCommand } from './serve/command.ts';
 import { hideSecrets } from './terminal/output.ts';
 import { addUsageChecks } from './usage/check-usage.ts';
 
-type Subcommands = Readonly<Record<string, (program: Command) => void>>;
+type Subcommand = readonly [summary: string, add: (program: Command) => void];
 
 /** The subcommands by help heading. The arrow functions let the build load each module on first use. */
-const SUBCOMMANDS_BY_HEADING: Readonly<Record<string, Subcommands>> = {
+const SUBCOMMANDS_BY_HEADING: Readonly<Record<string, Readonly<Record<string, Subcommand>>>> = {
   'Write and debug Lua scripts:': {
-    eval: (program) => addEvalCommand(program),
-    debug: (program) => addDebugCommand(program),
-    explain: (program) => addExplainCommand(program),
-    play: (program) => addPlayCommand(program),
-    bundle: (program) => addBundleCommand(program),
-    lsp: (program) => addLspCommand(program),
-    definitions: (program) => addDefinitionsCommand(program),
+    eval: ['Run a script and print its reply', (program) => addEvalCommand(program)],
+    debug: ['Step through a script, forwards and backwards', (program) => addDebugCommand(program)],
+    explain: ['Find the line of Lua behind a production error', (program) => addExplainCommand(program)],
+    play: ['Edit, run and debug scripts in your browser', (program) => addPlayCommand(program)],
+    bundle: [
+      'Generate typed JavaScript or TypeScript functions from scripts',
+      (program) => addBundleCommand(program),
+    ],
+    lsp: ['Start the language server', (program) => addLspCommand(program)],
+    definitions: [
+      'Write Redis type definitions for lua-language-server',
+      (program) => addDefinitionsCommand(program),
+    ],
   },
   'Check Lua scripts:': {
-    lint: (program) => addLintCommand(program),
-    fuzz: (program) => addFuzzCommand(program),
-    coverage: (program) => addCoverageCommand(program),
-    portable: (program) => addPortableCommand(program),
-    profile: (program) => addProfileCommand(program),
+    lint: ['Find mistakes in scripts without running them', (program) => addLintCommand(program)],
+    fuzz: ['Find bugs in scripts by replaying the calls of your tests', (program) => addFuzzCommand(program)],
+    coverage: ['Report which lines of your scripts the tests ran', (program) => addCoverageCommand(program)],
+    portable: [
+      'Check whether scripts work on a cluster or hosted service',
+      (program) => addPortableCommand(program),
+    ],
+    profile: [
+      'Estimate what scripts cost on Redis, and how that grows',
+      (program) => addProfileCommand(program),
+    ],
   },
   'Use distributed locks:': {
-    lock: (program) => addLockCommand(program),
-    locks: (program) => addLocksCommand(program),
-    'pause-locks': (program) => addPauseLocksCommand(program),
-    'resume-locks': (program) => addResumeLocksCommand(program),
+    lock: ['Run a command while holding a lock', (program) => addLockCommand(program)],
+    locks: ['List the locks that are currently held', (program) => addLocksCommand(program)],
+    'pause-locks': [
+      'Stop a server from granting new locks for a while',
+      (program) => addPauseLocksCommand(program),
+    ],
+    'resume-locks': ['End a pause or grace period early', (program) => addResumeLocksCommand(program)],
   },
   'Run Redis:': {
-    exec: (program) => addExecCommand(program),
-    serve: (program) => addServeCommand(program),
-    cluster: (program) => addClusterCommand(program),
-    sentinel: (program) => addSentinelCommand(program),
+    exec: [
+      'Run a command, such as npm test, with a temporary Redis server',
+      (program) => addExecCommand(program),
+    ],
+    serve: ['Start a Redis server', (program) => addServeCommand(program)],
+    cluster: ['Start a Redis Cluster', (program) => addClusterCommand(program)],
+    sentinel: ['Start a master with replicas and sentinels', (program) => addSentinelCommand(program)],
   },
   'Find concurrency bugs:': {
-    race: (program) => addRaceCommand(program),
-    lab: (program) => addLabCommand(program),
+    race: ['Find race conditions in code that uses Redis', (program) => addRaceCommand(program)],
+    lab: ['Test a lock library under simulated faults', (program) => addLabCommand(program)],
   },
   'Inspect and restore data:': {
-    dump: (program) => addDumpCommand(program),
-    check: (program) => addCheckCommand(program),
-    restore: (program) => addRestoreCommand(program),
+    dump: ['List the keys in an RDB file or AOF', (program) => addDumpCommand(program)],
+    check: ['Check an RDB file or AOF for damage, and repair an AOF', (program) => addCheckCommand(program)],
+    restore: ['Restore a backup into a data directory', (program) => addRestoreCommand(program)],
   },
 };
 
 /**
- * Creates the program. If `called` names a subcommand, only that one is added, because some of them load much of the
- * engine. Otherwise all are added, so that commander can list them or suggest a correction.
+ * Creates the program. Given a command line, it only loads the subcommand named there, because some of them load much of
+ * the engine. The others get just a name and a summary, so that commander can list them or suggest a correction.
+ * @param args the arguments after `tidelock`; leave them out to load every subcommand
  */
-export function createProgram(called = ''): Command {
+export function createProgram(args?: readonly string[]): Command {
   const program = new Command('tidelock')
     .description('Redis Lua scripting and distributed locks for Node, with the server in the box.')
     .usage('<command> [options]')
@@ -96,10 +115,14 @@ Examples:
   npx tidelock lock nightly-report -- node report.js
   npx tidelock exec --redirect -- npm test`,
     );
-  const isKnown = Object.values(SUBCOMMANDS_BY_HEADING).some((group) => Object.hasOwn(group, called));
+  const called = args?.find((each) => !each.startsWith('-') && each !== 'help');
   for (const [heading, group] of Object.entries(SUBCOMMANDS_BY_HEADING)) {
     program.commandsGroup(heading);
-    for (const [name, add] of Object.entries(group)) if (name === called || !isKnown) add(program);
+    for (const [name, [summary, add]] of Object.entries(group)) {
+      if (args === undefined || name === called) add(program);
+      else program.command(name);
+      program.commands.at(-1)?.summary(summary);
+    }
   }
   return addUsageChecks(program)
     .commandsGroup('Get help:')

@@ -48,8 +48,18 @@ describe('tidelock --help', () => {
 });
 
 describe('createProgram', () => {
-  it("registers only the named subcommand when it is given a subcommand's name", () => {
-    for (const name of createProgram().commands.map((each) => each.name()))
-      expect(createProgram(name).commands.map((each) => each.name())).toEqual([name]);
+  it.each([
+    [[], []],
+    [['--help'], []],
+    [['--version'], []],
+    [['lnit'], []],
+    [['lint', 'eval'], ['lint']],
+    [['help', 'lint'], ['lint']],
+    [['-h', 'lab', 'run'], ['lab']],
+  ])('for %j, loads only %j, and has the same help', (args, names) => {
+    const program = createProgram(args);
+    const loaded = program.commands.filter((each) => each.description() !== '');
+    expect(loaded.map((each) => each.name())).toEqual(names);
+    expect(helpOf(program)).toBe(helpOf(createProgram()));
   });
 });

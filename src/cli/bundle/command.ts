@@ -5,7 +5,6 @@ import { bundle } from './bundle.ts';
 export function addBundleCommand(program: Command): void {
   program
     .command('bundle')
-    .summary('Generate typed JavaScript or TypeScript functions from scripts')
     .description(
       'Generate a module with a typed function for each Lua script, and for each function of a library. Without --out, or with a .lua file as --out, output a single script with its includes expanded. To include another file in a script, add the line: --- @include "name"',
     )

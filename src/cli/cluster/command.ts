@@ -10,7 +10,6 @@ const DEFAULT_PORT = 7000;
 export function addClusterCommand(program: Command): void {
   program
     .command('cluster')
-    .summary('Start a Redis Cluster')
     .description(
       'Start a Redis Cluster for development and tests. All nodes run in one process and keep their data in memory. tidelock prints "Ready" once every node serves its slots. SIGINT or SIGTERM stops all nodes.',
     )

@@ -11,14 +11,11 @@ export interface ServerUrl {
   readonly password?: string;
   /** The database number as written in the URL. The server validates it. */
   readonly db?: string;
-  /** The text after `?` or `#`, which doesn't affect the connection. */
+  /** The text after `?` or `#`. `parseServerOption` obeys or refuses what matters in it. */
   readonly parameters: URLSearchParams;
-  /** Set if the URL names no host. */
-  readonly hasDefaultHost?: true;
 }
 
 const EXPECTED_URL_FORMS = 'expected redis://[[user:]password@]host[:port][/db], rediss://… or unix:///path';
-const DEFAULT_HOST = '127.0.0.1';
 const DEFAULT_PORT = 6379;
 
 /** @throws Error that lists the valid forms, and never contains the password */
@@ -34,16 +31,20 @@ export function parseServerUrl(text: string): ServerUrl {
   const credentials = at < 0 ? {} : parseCredentials(rest.slice(0, at));
   const [place = '', ...query] = rest.slice(at + 1).split(/[?#]/);
   const common = { ...credentials, parameters: new URLSearchParams(query.join('&')) };
+  if (kind === 'unix' && place === '') throwMalformedUrl(text);
   if (kind === 'unix')
     return { ...common, displayAddress: place, address: { path: tryDecodeUri(place) }, isTls: false };
   const [, bracketed, bare = '', port = '', db = ''] =
     /^(?:\[([\da-f:.%\w]+)\]|([^:/[\]]*))(?::(\d+))?(?:\/(.*))?$/is.exec(place) ?? throwMalformedUrl(text);
-  const host = (bracketed ?? bare) || DEFAULT_HOST;
+  const host = bracketed ?? bare;
+  if (host === '')
+    throw new Error(
+      `${stripCredentials(text)} has no host. If the host comes from a shell variable, set that variable. For this machine, write 127.0.0.1.`,
+    );
   const portNumber = port === '' ? DEFAULT_PORT : Number(port);
   if (portNumber > 65535) throwMalformedUrl(text);
   return {
     ...common,
-    ...((bracketed ?? bare) === '' && { hasDefaultHost: true }),
     displayAddress: `${bracketed === undefined ? host : `[${host}]`}:${portNumber}`,
     address: { host, port: portNumber },
     isTls: kind === 'rediss',

@@ -43,12 +43,7 @@ const URL_SCHEME_PATTERN = /^[a-z]+:\/\//i;
 
 async function loadData(engine: Engine, given: string, authWarning: boolean | undefined): Promise<void> {
   if (URL_SCHEME_PATTERN.test(given)) {
-    const ignoresDatabaseBecause =
-      'all databases are copied, and the script starts in database 0. Remove it, and call SELECT in the script';
-    await loadFromServer(
-      engine,
-      parseServerOption(given, { source: '--data', authWarning, ignoresDatabaseBecause }),
-    );
+    await loadFromServer(engine, parseServerOption(given, { source: '--data', authWarning }));
     return;
   }
   const { core } = engine;

@@ -13,7 +13,6 @@ import { SCRIPT_OR_COMMAND_USAGE } from './target/script-modes.ts';
 export function addDebugCommand(program: Command): void {
   const command = program
     .command('debug')
-    .summary('Step through a script, forwards and backwards')
     .description(
       'Step through a Lua script in the terminal, forwards and backwards. Give it a script to run, or a command such as npm test to stop whenever that command calls a script.\n\nType "help" at the prompt to list the debugger\'s commands. You can also pipe them in.',
     )
@@ -44,7 +43,7 @@ export function addDebugCommand(program: Command): void {
       },
       {
         when: ({ operands: [first] }) => first !== undefined && !isScript(first),
-        ignores: ['--compat'],
+        refuses: ['--compat'],
         because: 'you passed a command. Set the environment variable TIDELOCK_COMPAT instead',
       },
     ],

@@ -5,7 +5,6 @@ import { writeDefinitions } from './definitions.ts';
 export function addDefinitionsCommand(program: Command): void {
   program
     .command('definitions')
-    .summary('Write Redis type definitions for lua-language-server')
     .description(
       "Write type definitions for lua-language-server, so that it knows the Redis scripting API and each command's reply type.",
     )

@@ -17,7 +17,6 @@ const PATH_HELP = 'an RDB file (optionally gzipped), an AOF, or a data directory
 export function addDumpCommand(program: Command): void {
   program
     .command('dump')
-    .summary('List the keys in an RDB file or AOF')
     .description(
       'List the keys in an RDB file or append-only file (AOF) with their types, sizes and expiry times, largest first. Files from Redis and Valkey work too.',
     )
@@ -49,7 +48,6 @@ Examples:
 export function addCheckCommand(program: Command): void {
   program
     .command('check')
-    .summary('Check an RDB file or AOF for damage, and repair an AOF')
     .description(
       'Check that an RDB file or append-only file (AOF) is intact. Exits with code 1 if it is damaged or incomplete, or if an AOF contains a command that tidelock cannot apply. It cannot detect a changed value in commands that redis-server appended, because they have no checksum.',
     )

@@ -10,7 +10,6 @@ import { runScript } from './eval.ts';
 export function addEvalCommand(program: Command): void {
   const command = program
     .command('eval')
-    .summary('Run a script and print its reply')
     .description(
       'Run a Lua script and print its reply, like redis-cli --eval. Without --url, the script runs on a temporary, empty server in this process. Exits with code 1 if the reply is an error.\n\nIf the file is a function library (#!lua name=…), put the name of the function before the keys, or omit it to list the functions. With --url, the library is loaded under a name of its own and deleted afterwards, so it replaces nothing.',
     )

@@ -34,7 +34,6 @@ Examples:
 export function addExecCommand(program: Command): void {
   const command = program
     .command('exec')
-    .summary('Run a command, such as npm test, with a temporary Redis server')
     .description(
       "Start one or more Redis servers, run a command with REDIS_URL set, and stop the servers when it exits. This works with any test runner, client or language.\n\nThe exit code is the command's, or 127 if the command isn't found and 126 if it can't be executed. If a port is already in use, tidelock exits with code 1 and doesn't run the command.",
     )

@@ -5,7 +5,6 @@ import { explain } from './explain.ts';
 export function addExplainCommand(program: Command): void {
   program
     .command('explain')
-    .summary('Find the line of Lua behind a production error')
     .description(
       "Find the script and the line that a Redis error, a slow log entry or a SHA1 refers to. Searches your files, your installed packages, and the scripts that your tests ran under tidelock fuzz or tidelock coverage.\n\nExits with code 1 if a script wasn't identified, or 2 if the input mentions none.",
     )

@@ -5,7 +5,6 @@ import { serveLsp } from './serve.ts';
 export function addLspCommand(program: Command): void {
   program
     .command('lsp')
-    .summary('Start the language server')
     .description(
       'Start the language server, which provides diagnostics, completion and documentation for Redis scripts in Lua, JavaScript and TypeScript files. Your editor runs this command and talks to it over standard input and output. See docs/script-tools/editors.md for the setup.',
     )

@@ -18,7 +18,6 @@ function parsePositive(text: string): number {
 export function addProfileCommand(program: Command): void {
   const command = program
     .command('profile')
-    .summary('Estimate what scripts cost on Redis, and how that grows')
     .description(
       'Count the work of Lua scripts, and estimate their time on redis-server: for each line, and with 1,000 to a million members in each collection. Give it one script, or a command such as npm test to run it with a temporary Redis server, and profile every script that it runs on tidelock.',
     )

@@ -19,7 +19,6 @@ interface RestoreFlags {
 export function addRestoreCommand(program: Command): void {
   program
     .command('restore')
-    .summary('Restore a backup into a data directory')
     .description(
       'Check a backup, move the current data files into a new directory, and install the backup for the next start. Stop the server first. If it uses other file names than the defaults, pass the same ones here.',
     )

@@ -31,7 +31,6 @@ interface SentinelOptions extends ExposureOptions {
 export function addSentinelCommand(program: Command): void {
   program
     .command('sentinel')
-    .summary('Start a master with replicas and sentinels')
     .description(
       'Start a Redis master with replicas and sentinels, so that you can test how your application handles a failover. All of them run in one process and keep their data in memory.',
     )

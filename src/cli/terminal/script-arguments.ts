@@ -6,13 +6,16 @@ export interface ScriptArguments {
   readonly args: readonly ByteString[];
 }
 
-/** Splits the arguments at the comma. Warns if the comma seems to be attached to a key, as in `key1, arg1`. */
+/**
+ * Splits the arguments at the comma.
+ * @throws Error if the only comma is attached to a key, as in `key1, arg1`
+ */
 export function splitKeysAndArguments(operands: readonly string[], decode = fromText): ScriptArguments {
   const comma = operands.indexOf(',');
   const attached = comma < 0 ? operands.find((arg) => /.,$/.test(arg)) : undefined;
   if (attached !== undefined)
-    console.error(
-      `Warning: "${attached}" is treated as a key. To separate keys from arguments, put a space before the comma: ${attached.slice(0, -1)} ,`,
+    throw new Error(
+      `the comma in "${attached}" could be part of the key, or separate the keys from the arguments. To separate them, put a space before it. Otherwise, add another comma after the last key.`,
     );
   const keys = comma < 0 ? operands : operands.slice(0, comma);
   const args = comma < 0 ? [] : operands.slice(comma + 1);

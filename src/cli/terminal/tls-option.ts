@@ -13,7 +13,7 @@ export function addTlsOptions(
     modes: [
       {
         when: ({ options }) => !listUrls(options).some((url) => /^rediss[:+]/i.test(url)),
-        ignores: ['--cacert', '--cert', '--key', '--sni', '--insecure'],
+        refuses: ['--cacert', '--cert', '--key', '--sni', '--insecure'],
         because: 'no connection uses TLS. To encrypt it, write --url rediss://host:port',
       },
     ],

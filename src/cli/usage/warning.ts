@@ -4,16 +4,11 @@ const queuedWarnings = new Set<string>();
 let isHeldBack = false;
 
 export function printWarning(message: string): void {
-  queueWarning(message);
+  queuedWarnings.add(message);
   if (!isHeldBack) printQueuedWarnings();
 }
 
-/** Keeps a warning that is found before it is known whether the command may print any. */
-export function queueWarning(message: string): void {
-  queuedWarnings.add(message);
-}
-
-export function printQueuedWarnings(): void {
+function printQueuedWarnings(): void {
   for (const message of queuedWarnings) console.error(`Warning: ${message}`);
   queuedWarnings.clear();
 }

@@ -2,14 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseServerUrl } from '../../../src/cli/data/server-url.ts';
 
-const LOCAL = { host: '127.0.0.1', port: 6379 };
-
 describe('parseServerUrl', () => {
   it.each([
-    ['redis://', { address: LOCAL, displayAddress: '127.0.0.1:6379' }],
     ['REDIS://db.example', { address: { host: 'db.example', port: 6379 } }],
     ['redis://db:7000/3', { address: { host: 'db', port: 7000 }, db: '3' }],
-    ['redis://:7000/', { address: { host: '127.0.0.1', port: 7000 } }],
     ['redis://[::1]:7000', { address: { host: '::1', port: 7000 }, displayAddress: '[::1]:7000' }],
     ['redis://db?timeout=5', { address: { host: 'db', port: 6379 } }],
     ['rediss://db', { isTls: true }],

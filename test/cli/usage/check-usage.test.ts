@@ -1,10 +1,16 @@
-/** Whatever the user typed is used, or tidelock says that it isn't. The first table covers every option of every subcommand. */
+/** Whatever the user typed is obeyed or refused. The first table covers every option of every subcommand. */
 import { join } from 'node:path';
-import type { Command, Option } from 'commander';
+import type { Command, Option, OptionValues } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { createProgram } from '../../../src/cli/program.ts';
 import { usageOf } from '../../../src/cli/usage/declaration.ts';
-import { commandsBelow, parseCommandLine, pathOf, SILENT_RUN } from '../../support/cli/parse-command-line.ts';
+import {
+  commandsBelow,
+  loadCommand,
+  parseCommandLine,
+  pathOf,
+  SILENT_RUN,
+} from '../../support/cli/parse-command-line.ts';
 import { ROOT } from '../../support/project-files.ts';
 
 /** The arguments that each subcommand requires. */
@@ -44,6 +50,28 @@ const LIST_ITEMS: Readonly<Record<string, readonly [string, string]>> = {
   '--globals': ['a', 'b'],
 };
 
+/** Two valid values for each option that accepts neither a number nor arbitrary text, and has no list of choices. */
+const VALUES: Readonly<Record<string, readonly [string, string]>> = {
+  '--library': ['tidelock', 'redlock@5'],
+  '--level': ['port', 'socket'],
+  '--topology': ['single', 'sentinel'],
+  '--config': ['a=1', 'b=2'],
+  '--ttl': ['50', '60'],
+};
+
+/** The arguments without which an option is refused. */
+const PREREQUISITES = Object.fromEntries(
+  ['--cacert', '--cert', '--key', '--sni'].map((flag) => [flag, '--url rediss://a']),
+);
+
+/** The operands of the options that don't apply to those in REQUIRED. */
+const OTHER_OPERANDS: Readonly<Record<string, string>> = {
+  'debug --script': 'npm test',
+  'debug --port': 'npm test',
+  'profile --port': 'npm test',
+  'debug --dap': '',
+};
+
 const SHARED_WITH_TEST_RUNNERS =
   '--all --config --debug --exclude --format --ignore --include --output --port --reporter --root --seed'.split(
     ' ',
@@ -54,43 +82,53 @@ const SUBCOMMANDS = commandsBelow(createProgram())
   .map((command) => [pathOf(command), command] as const);
 
 const valueOptionsOf = ({ options }: Command): readonly Option[] =>
-  options.filter(({ required }) => required);
+  options.filter(({ required, optional }) => required || optional);
 
 describe.each(SUBCOMMANDS)('%s', (path, command) => {
   const required = REQUIRED[path] ?? '';
   const parse = (options: string) => parseCommandLine(`${path} ${options} ${required}`);
-  /** Returns the messages, whether they are warnings or the option's parser has refused the value. */
-  const messagesFor = async (options: string) => (await parse(options)).stderr.join('\n');
 
   it('is silent with only its required arguments', async () => {
     expect(await parse('')).toEqual(SILENT_RUN);
   });
 
-  it('reports each value that an unset variable leaves behind', async () => {
-    const silent: string[] = [];
-    for (const { long } of valueOptionsOf(command))
-      for (const value of ['""', '--', long]) {
-        const messages = await messagesFor(`${long} ${value}`);
-        if (!new RegExp(`${long} (is empty|takes the next|<.*is invalid)`).test(messages))
-          silent.push(`${long} ${value}`);
+  it('refuses each value that an unset variable leaves behind', async () => {
+    const accepted: string[] = [];
+    for (const { long, required: needsValue } of valueOptionsOf(command))
+      for (const value of needsValue ? ['""', '--', long] : ['""']) {
+        const { runs, stderr } = await parse(`${long} ${value}`);
+        if (runs || !new RegExp(`${long} (is empty|takes the next|<.*is invalid)`).test(stderr.join()))
+          accepted.push(`${long} ${value}`);
       }
-    const meaningful = ['--prefix', '--order'].filter((flag) =>
+    const meaningful = ['--prefix', '--order', '--requirepass'].filter((flag) =>
       command.options.some(({ long }) => long === flag),
     );
-    expect(silent).toEqual(meaningful.map((flag) => `${flag} ""`));
+    expect(accepted).toEqual(meaningful.map((flag) => `${flag} ""`));
   });
 
-  it('uses both values of a repeated list, or says that it only uses the last', async () => {
-    const lists = command.options.filter(({ description }) => description.includes('comma-separated'));
-    const dropped: string[] = [];
-    for (const { long = '', parseArg } of lists) {
-      const [first, second] = LIST_ITEMS[`${path} ${long}`] ?? LIST_ITEMS[long]!;
-      const { runs, stderr } = await parse(`${long} ${first} ${long} ${second}`);
-      const addsUp = parseArg?.(second, parseArg<unknown[]>(first, [])).length === 2;
-      if (!runs || addsUp === stderr.some((line) => line.includes(`only the last ${long}`)))
-        dropped.push(long);
+  it('adds up a repeated list, lets a later number or choice win, and refuses two texts', async () => {
+    for (const option of valueOptionsOf(command)) {
+      const { long = '', argChoices, description } = option;
+      const isList = description.includes('comma-separated');
+      const listed = isList ? (LIST_ITEMS[`${path} ${long}`] ?? LIST_ITEMS[long]) : VALUES[long];
+      const [first, second] = listed ?? argChoices ?? ['1', '2'];
+      const operands = option.mandatory ? required.replace(new RegExp(`${long} \\S+`), '') : required;
+      const rest = `${PREREQUISITES[long] ?? ''} ${OTHER_OPERANDS[`${path} ${long}`] ?? operands}`;
+      const read = async (...values: unknown[]): Promise<unknown> => {
+        let options: OptionValues = { [option.attributeName()]: 'refused' };
+        const line = `${path} ${values.map((value) => `${long} ${value}`).join(' ')} ${rest}`;
+        await parseCommandLine(line, (parsed) => (options = parsed));
+        return options[option.attributeName()];
+      };
+      const [one, two] = [await read(first), await read(second)];
+      expect([one, two], long).not.toContain('refused');
+      const overrides = typeof two === 'number' || argChoices !== undefined || path === 'serve';
+      let expected = overrides ? two : 'refused';
+      if (Array.isArray(one) && Array.isArray(two)) expected = [...one, ...two];
+      else if (typeof one === 'object' && typeof two === 'object') expected = { ...one, ...two };
+      expect(await read(first, second), long).toEqual(expected);
+      expect(Array.isArray(one) || !isList, long).toBe(true);
     }
-    expect(dropped).toEqual([]);
   });
 
   it('takes -h with a value for a host, or fails', async () => {
@@ -111,14 +149,12 @@ describe.each(SUBCOMMANDS)('%s', (path, command) => {
   });
 
   it('only declares facts about its own options', () => {
-    const { mayBeEmpty = [], refusedAfterCommand = [], modes = [] } = usageOf(command);
-    const named = modes.flatMap((mode) => ('ignores' in mode ? mode.ignores : mode.usesOnly));
+    const { mayBeEmpty = [], modes = [] } = usageOf(command);
+    const named = modes.flatMap((mode) => ('refuses' in mode ? mode.refuses : mode.usesOnly));
     const own = ['--', ...command.options.map(({ long }) => long)];
     // profile shares its modes with debug.
     const others = path === 'profile' ? ['--script', '--percent-encoded'] : [];
-    expect([...mayBeEmpty, ...refusedAfterCommand, ...named].filter((flag) => !own.includes(flag))).toEqual(
-      others,
-    );
+    expect([...mayBeEmpty, ...named].filter((flag) => !own.includes(flag))).toEqual(others);
   });
 });
 
@@ -129,13 +165,14 @@ describe.each([
   ),
   ['lock', 'job npm test', []] as const,
 ])('%s %s', (path, operands, shared: readonly string[]) => {
-  const flags = createProgram(path).commands[0]!.options.map(({ long = '' }) => long);
+  const flags = loadCommand(path).options.map(({ long = '' }) => long);
 
-  it('reports each of its options at the end, except those that test runners share', async () => {
+  it('refuses each of its options at the end, except those that test runners share', async () => {
     const silent: string[] = [];
-    for (const flag of flags)
-      if (!(await parseCommandLine(`${path} ${operands} ${flag}`)).stderr[0]?.includes(flag))
-        silent.push(flag);
+    for (const flag of flags) {
+      const { runs, stderr } = await parseCommandLine(`${path} ${operands} ${flag}`);
+      if (runs || !stderr[0]?.includes(`${flag} could be meant`)) silent.push(flag);
+    }
     expect(silent).toEqual(flags.filter((flag) => shared.includes(flag)));
   });
 
@@ -145,59 +182,53 @@ describe.each([
 });
 
 it.each([
-  ['coverage npm test --lines=100', '--lines is passed to the command'],
-  ['coverage --lines 80 npm test --lines 100', '--lines is passed to the command'],
-  ['lock job backup --wait-for-disk', '--wait-for-disk is passed to the command'],
-  ['eval a.lua key -h cache -p 6379', '-h is passed to the script'],
-  ['eval a.lua key -p 6380 , 1', '-p is passed to the script'],
-  ['eval a.lua key , 1 -h cache', '-h is passed to the script'],
-  ['race a.mjs --order ab -n 5', '--schedules is ignored, because --order'],
-  ['eval a.lua -- key', '-- is passed to the script, and tidelock ignores it. Remove it'],
-  ['eval a.lua , --url https://example.com', '--url is passed to the script'],
-  ['eval --url redis://a a.lua , --url redis://b', '--url is passed to the script'],
-  ['debug a.lua key --url redis://a', '--url is passed to the script'],
-  ['eval --url redis://a --url redis://b a.lua', 'only the last --url is used'],
-  ['portable -u redis://a -u redis://b', 'only the last --url is used'],
-  ['lint -t cluster -t upstash -t dragonfly', 'only the last --target is used'],
+  ['coverage npm test --lines=100', '--lines could be meant for tidelock or for the command'],
+  ['coverage --lines 80 npm test --lines 100', '--lines could be meant for tidelock or for the command'],
+  ['lock job backup --wait-for-disk', '--wait-for-disk could be meant for tidelock or for the command'],
+  ['eval a.lua key -h cache -p 6379', '-h could be meant for tidelock or for the script'],
+  ['eval a.lua key -p 6380 , 1', '-p could be meant for tidelock or for the script'],
+  ['eval a.lua key , 1 -h cache', '-h could be meant for tidelock or for the script'],
+  ['eval a.lua -- key', '-- could be meant for tidelock or for the script'],
+  ['eval a.lua , --url https://example.com', '--url could be meant for tidelock or for the script'],
+  ['eval --url redis://a a.lua , --url redis://b', '--url could be meant for tidelock or for the script'],
+  ['debug a.lua key --url redis://a', '--url could be meant for tidelock or for the script'],
+  ['eval --url redis://a --url redis://b a.lua', '--url is given twice'],
+  ['portable -u redis://a -u redis://b', '--url is given twice'],
   ['lock job --prefix -- backup', '--prefix takes the next argument, --, as its value'],
   ['lock job --label -n -- backup', '--label takes the next argument, -n, as its value'],
+  ['lab run -l tidelock --faults crash --faults none', 'both with values and with none'],
+  ['fuzz --debug 1 --play 1', 'cannot be used with'],
   ['definitions ""', 'the argument <directory> is empty'],
-  ['lock job --ttl 30000 -- backup', 'Write 30000ms or 30000s'],
-  ['lock job --max-hold 5000 -- backup', 'Write 5000ms or 5000s'],
-  ['pause-locks 60000', 'Write 60000ms or 60000s'],
-  ['debug --data dump.rdb -b PING npm test', '--data and --before are ignored, because you passed a command'],
-  ['profile --before PING npm test', '--before is ignored, because you passed a command'],
+  ['lock job --ttl 30000 -- backup', 'Write 30000s or 30000ms'],
+  ['lock job --max-hold 5000 -- backup', 'Write 5000s or 5000ms'],
+  ['pause-locks 60000', 'Write 60000s or 60000ms'],
+  [
+    'debug --data dump.rdb -b PING npm test',
+    "--data and --before can't be used, because you passed a command",
+  ],
+  ['profile --before PING npm test', "--before can't be used, because you passed a command"],
   ['debug --compat redis-8.0 npm test', 'TIDELOCK_COMPAT'],
-  ['debug --script limit a.lua', '--script is ignored, because you passed a script'],
-  ['profile --redirect -', '--redirect is ignored, because you passed a script'],
-  ['debug --port 7000 --dap -- a.lua', '--port and the target are ignored, because with --dap'],
-  ['fuzz --strict --debug 1 -- npm test', '--strict and the command are ignored, because --debug'],
-  ['fuzz --play 1 --all', '--all is ignored, because --play'],
-  ['play --last a.lua', 'the target is ignored, because --last'],
-  ['play --data dump.rdb "#1.abc"', '--data is ignored, because a link'],
-  ['coverage --per-file npm test', '--per-file is ignored, because there is no threshold'],
-  ['coverage -r text -o out npm test', '--reports-dir is ignored'],
-  ['portable --url redis://a --redirect npm test', '--redirect is ignored'],
-  ['eval --cacert ca.pem --url redis://a a.lua', '--cacert is ignored, because no connection uses TLS'],
-  ['locks --insecure --url redis://a', '--insecure is ignored, because no connection uses TLS'],
-])('runs %s with one warning', async (line, text) => {
-  expect(await parseCommandLine(line)).toEqual({ ...SILENT_RUN, stderr: [expect.stringContaining(text)] });
-});
-
-it.each([
-  ['eval a.lua key --url redis://a', 'Put --url before the script'],
-  ['eval a.lua key , 1 --url=rediss://a', 'Put --url before the script'],
-  ['eval a.lua -u unix:///redis.sock', 'Put --url before the script'],
-  ['eval a.lua -uredis://a', 'Put --url before the script'],
+  ['debug --script limit a.lua', "--script can't be used, because you passed a script"],
+  ['profile --redirect -', "--redirect can't be used, because you passed a script"],
+  ['debug --port 7000 --dap -- a.lua', "--port and the target can't be used, because with --dap"],
+  ['play --data dump.rdb "#1.abc"', "--data can't be used, because a link"],
+  ['coverage --per-file npm test', "--per-file can't be used, because there is no threshold"],
+  ['portable --url redis://a --redirect npm test', "--redirect can't be used"],
+  ['eval --cacert ca.pem --url redis://a a.lua', "--cacert can't be used, because no connection uses TLS"],
+  ['locks --insecure --url redis://a', "--insecure can't be used, because no connection uses TLS"],
+  ['eval a.lua key --url redis://a', 'could be meant for tidelock or for the script'],
+  ['eval a.lua key , 1 --url=rediss://a', 'could be meant for tidelock or for the script'],
+  ['eval a.lua -u unix:///redis.sock', 'could be meant for tidelock or for the script'],
+  ['eval a.lua -uredis://a', 'could be meant for tidelock or for the script'],
   ['lock job -h cache -- backup', 'To choose a server, write --url'],
   ['lock job -h -- backup', 'takes no value'],
   ['lock job -h --ttl 5s -- backup', 'takes no value'],
   ['lock job -h --ttl=5s backup', 'takes no value'],
   ['-h cache lock job -- backup', 'takes no value'],
   ['-h lock job -- backup', 'takes no value'],
-  ['lock job rsync -nv a b', "'-nv' could be meant for tidelock or for rsync"],
-  ['lock job backup --ttl=5s', "'--ttl' could be meant for tidelock or for backup"],
-  ['lock job npm test -- -t', "'--' could be meant for tidelock or for npm"],
+  ['lock job rsync -nv a b', '-n could be meant for tidelock or for the command'],
+  ['lock job backup --ttl=5s', '--ttl could be meant for tidelock or for the command'],
+  ['lock job npm test -- -t', '-- could be meant for tidelock or for the command'],
 ])('refuses %s', async (line, text) => {
   const { runs, code, stderr } = await parseCommandLine(line);
   expect([runs, code, stderr[0]]).toEqual([false, 1, expect.stringContaining(text)]);
@@ -217,6 +248,14 @@ it.each([
 });
 
 it.each([
+  'race a.mjs --order ab -n 5',
+  'lint -t cluster -t upstash -t dragonfly',
+  'fuzz --strict --debug 1 -- npm test',
+  'fuzz --play 1 --all',
+  'play --last a.lua',
+  'coverage -r text -o out npm test',
+  'exec node app --port 3000',
+  'serve --requirepass ""',
   'eval a.lua 1 key',
   'eval a.lua "" , -5 "" redis://a',
   'eval a.lua key , -n -s -a -p --',
@@ -256,8 +295,9 @@ it.each([
   'exec --master-name --requirepass=hunter22 npm test',
   'eval a.lua --url redis://:hunter22@a',
   'debug a.lua --url=redis://:hunter22@a',
-  'play --last redis://:hunter22@a',
-  'fuzz --debug 1 redis://:hunter22@a',
+  'debug --dap -- redis://:hunter22@a',
+  'eval a.lua -uredis://:hunter22@a',
+  'exec -a hunter22 -a other npm test',
 ])('keeps the password out of its message about %s', async (line) => {
   const { stderr } = await parseCommandLine(line);
   expect(stderr).not.toEqual([]);

@@ -37,14 +37,9 @@ describe.each([
     return { code, warnings: stderr.match(/^Warning: .*/gm) ?? [] };
   };
 
-  it('warns about each part of the URL that it ignores', async () => {
-    expect(await warningsFor(`redis://${address}?db=2&tls=true`)).toEqual({
-      code: 0,
-      warnings: [
-        expect.stringMatching(/ignored.* database/),
-        expect.stringContaining('the parameters after ?'),
-      ],
-    });
+  it('refuses to connect without the TLS that the URL asks for', async () => {
+    const { code, stderr } = await run(line.replace('URL', `redis://${address}?tls=true`));
+    expect([code === 0, stderr]).toEqual([false, expect.stringContaining('asks for TLS')]);
   });
 
   it('logs in as the user in the URL, with the password in REDISCLI_AUTH', async () => {
@@ -64,6 +59,17 @@ it('eval writes to no server that comes after the script or from REDIS_URL, and 
   });
   expect(await run('eval --before PING set.lua', { REDIS_URL })).toMatchObject({ code: 0, stderr: '' });
   expect(engine.call('EXISTS', 'written')).toBe(0);
+});
+
+it('eval writes to the database in ?db=, which lock refuses', async () => {
+  engine.call('FLUSHALL');
+  expect(await run(`eval --url redis://${address}?db=2 set.lua`)).toMatchObject({ code: 0, stderr: '' });
+  expect(engine.call('INFO', 'keyspace')).toMatch(/^# Keyspace\s+db2:keys=1,/);
+  expect(await run('lock job -- node --version', { REDIS_URL: `redis://${address}?db=2` })).toEqual({
+    code: 1,
+    stdout: '',
+    stderr: expect.stringContaining('two holders'),
+  });
 });
 
 it('applies --no-auth-warning to --data', async () => {

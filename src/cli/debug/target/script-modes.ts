@@ -9,12 +9,12 @@ export const SCRIPT_OR_COMMAND_USAGE: Usage = {
   modes: [
     {
       when: ({ operands: [first] }) => first !== undefined && isScriptOrStandardInput(first),
-      ignores: ['--script', '--port', '--redirect'],
+      refuses: ['--script', '--port', '--redirect'],
       because: 'you passed a script. Leave that out, or pass a command such as npm test',
     },
     {
       when: ({ operands: [first] }) => first !== undefined && !isScriptOrStandardInput(first),
-      ignores: ['--data', '--before', '--percent-encoded'],
+      refuses: ['--data', '--before', '--percent-encoded'],
       because: 'you passed a command, which creates its own data. Leave that out, or pass a script',
     },
   ],
