@@ -71,14 +71,15 @@ describe('the package', () => {
     'keeps the comments of its sources, and its Lua as written, in %s',
     (extension) => {
       const code = readCode(extension);
-      const comments = ['src/locks/redlock/acquisition.ts', 'src/locks/node-redlock/operation.ts'].flatMap(
-        (file) => {
-          const options = { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.ESNext };
-          return (
-            ts.transpile(readProjectFile(join(ROOT, file)), options).match(/(?<=^ *)(\/\/|\/?\*+) .+/gm) ?? []
-          );
-        },
-      );
+      const comments = [
+        'src/locks/redlock/call/acquisition.ts',
+        'src/locks/node-redlock/operation.ts',
+      ].flatMap((file) => {
+        const options = { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.ESNext };
+        return (
+          ts.transpile(readProjectFile(join(ROOT, file)), options).match(/(?<=^ *)(\/\/|\/?\*+) .+/gm) ?? []
+        );
+      });
       const lua = [...LOCK_SCRIPTS, ...INCLUDED_FILES].flatMap((file) =>
         readProjectFile(file)
           .split(/^--- @include .+$/m)

@@ -1,9 +1,10 @@
 /** `tidelock locks`: lists the locks that a quorum of servers agrees on, the periodic jobs, and pauses. */
-import { parseLockKey, restartRecordKey } from '../../locks/redlock/core/key.ts';
+
 import type { Quorum } from '../../locks/redlock/core/quorum.ts';
 import { findLatest, type JobRun, toJobRun } from '../../locks/redlock/job/attempt-record.ts';
-import { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
+import { parseLockKey, restartRecordKey } from '../../locks/redlock/message/key.ts';
 import { type LockHolder, listPossibleHolders } from '../../locks/redlock/voting/holder-query.ts';
+import { QuorumLocks } from '../../locks/redlock/wiring/quorum-locks.ts';
 import { hideSecrets } from '../terminal/output.ts';
 import { alignColumns } from '../terminal/table.ts';
 import { describeHolder, escapeControlCharacters } from './format.ts';

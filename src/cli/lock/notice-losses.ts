@@ -1,9 +1,9 @@
 /** Checks a server as its first client after a restart or failover would, so that `resume-locks` has a grace period to end. */
 import { RealWorld } from '../../base/world.ts';
-import { layoutArgsOf } from '../../locks/redlock/core/call-prefix.ts';
-import { ReplyTags } from '../../locks/redlock/core/reply-tag.ts';
 import { FAILOVER_OVERLAP_MS, RestartCheck } from '../../locks/redlock/core/restart-check.ts';
-import { loadScripts } from '../../locks/redlock/core/script.ts';
+import { layoutArgsOf } from '../../locks/redlock/message/head.ts';
+import { ReplyTags } from '../../locks/redlock/message/reply-tag.ts';
+import { loadScripts } from '../../locks/redlock/script/scripts.ts';
 import { DEFAULT_GRACE_MS } from './pause-record.ts';
 import type { LockServer } from './server.ts';
 

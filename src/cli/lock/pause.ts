@@ -2,7 +2,7 @@
 import pauseScript from '../../../lua/locks/operator/pause.lua';
 import resumeScript from '../../../lua/locks/operator/resume.lua';
 import { isCrossSlotError, isReadOnlyError } from '../../client/classify-error.ts';
-import { restartRecordKey } from '../../locks/redlock/core/key.ts';
+import { restartRecordKey } from '../../locks/redlock/message/key.ts';
 import { hideSecrets } from '../terminal/output.ts';
 import { noticeLosses } from './notice-losses.ts';
 import { DEFAULT_GRACE_MS } from './pause-record.ts';

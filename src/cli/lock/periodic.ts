@@ -1,7 +1,8 @@
 /** `tidelock lock --period`: runs a command as a `runOnce` job. */
+
+import type { Lock } from '../../locks/redlock/api/lock.ts';
 import { type RunOnceOptions, runOnce } from '../../locks/redlock/job/run-once.ts';
-import type { Lock } from '../../locks/redlock/lock.ts';
-import type { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
+import type { QuorumLocks } from '../../locks/redlock/wiring/quorum-locks.ts';
 import { exitCodeOf } from '../terminal/signal.ts';
 import { escapeControlCharacters } from './format.ts';
 

@@ -3,13 +3,13 @@
  * read-only user (`+@read`) may not run scripts.
  */
 import { describeSystemError } from '../../base/system-error.ts';
-import { keysOf, parseLockKey, permitKeysOf, restartRecordKey } from '../../locks/redlock/core/key.ts';
-import { extractLabel } from '../../locks/redlock/failure/holder.ts';
+import { extractLabel } from '../../locks/redlock/failure/blocking-holder.ts';
 import {
   ATTEMPT_FIELDS,
   type AttemptRecord,
   parseAttemptRecord,
 } from '../../locks/redlock/job/attempt-record.ts';
+import { keysOf, parseLockKey, permitKeysOf, restartRecordKey } from '../../locks/redlock/message/key.ts';
 import type { HolderReport } from '../../locks/redlock/voting/holder-query.ts';
 import { PAUSE_FIELDS, type Pause, parsePause } from './pause-record.ts';
 import { type LockServer, ServerError } from './server.ts';

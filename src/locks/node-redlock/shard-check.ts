@@ -6,9 +6,10 @@
  * No server reveals that it is behind such a proxy. So a new lock is looked up again, with its name as the first key. After
  * a few names, random keys show that every key leads to the same server, and the check stops.
  */
-import { lockKeyOnlyExtendRequest } from '../redlock/core/request.ts';
+
 import { LockUnavailable } from '../redlock/error.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
+import { lockKeyOnlyExtendRequest } from '../redlock/message/request.ts';
 import type { QuorumContext } from '../redlock/voting/quorum-context.ts';
 import { RoundRunner } from '../redlock/voting/round-runner.ts';
 import { ExecutionError } from './error.ts';

@@ -2,8 +2,8 @@
 
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
 import { isQuorum } from './core/quorum.ts';
+import { type BlockingHolder, describeBlockingHolder } from './failure/blocking-holder.ts';
 import { describeVote } from './failure/describe-vote.ts';
-import { type BlockingHolder, describeBlockingHolder } from './failure/holder.ts';
 import type { Verdict } from './failure/verdict.ts';
 
 export type { Verdict };

@@ -11,7 +11,7 @@ import { findMeaning, mayRaise } from '../../../src/cli/explain/meaning.ts';
 import { saveGrowths } from '../../../src/cli/fuzz/saved-growth.ts';
 import { percentDecode, splitKeysAndArguments } from '../../../src/cli/terminal/script-arguments.ts';
 import { Engine } from '../../../src/index.ts';
-import { loadScripts } from '../../../src/locks/redlock/core/script.ts';
+import { loadScripts } from '../../../src/locks/redlock/script/scripts.ts';
 import { GrowthMeter } from '../../../src/script-tools/fuzzer/growth.ts';
 import { ScratchEngine } from '../../../src/script-tools/fuzzer/replay/scratch-engine.ts';
 import { readNamedScript } from '../../../src/script-tools/project/named-script.ts';

@@ -5,7 +5,7 @@ import { createClient } from 'redis';
 import { describe, expect, it } from 'vitest';
 import { type LockClient, toInstance } from '../../../src/client/lock/to-instance.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { createScript } from '../../../src/locks/redlock/core/script.ts';
+import { createScript } from '../../../src/locks/redlock/script/scripts.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { type InstanceFixture, instanceContract } from '../../locks/contract/instance.ts';
 

@@ -6,7 +6,7 @@ import { createClient } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { toInstance } from '../../../src/client/lock/to-instance.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { loadScripts } from '../../../src/locks/redlock/core/script.ts';
+import { loadScripts } from '../../../src/locks/redlock/script/scripts.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 import { enterProject } from '../../support/temporary-project.ts';
 

@@ -1,9 +1,9 @@
 /** The contract tests for `Instance`. Each adapter runs them against every kind of server that it supports. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
-import { parseAnswers } from '../../../src/locks/redlock/core/reply.ts';
-import { createScript, loadScripts } from '../../../src/locks/redlock/core/script.ts';
 import { parseVote } from '../../../src/locks/redlock/core/vote.ts';
+import { parseAnswers } from '../../../src/locks/redlock/message/answer.ts';
+import { createScript, loadScripts } from '../../../src/locks/redlock/script/scripts.ts';
 import { TAG, untag } from '../../support/redlock/reply-tag.ts';
 
 export interface InstanceFixture {

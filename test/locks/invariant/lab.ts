@@ -1,7 +1,7 @@
 /** Runs tidelock's locks in the lab, and checks the invariants of each server and each client at every step. */
 import type { World } from '../../../src/base/world.ts';
 import type { Engine } from '../../../src/embedded/engine/engine.ts';
-import { loadScripts, type Scripts } from '../../../src/locks/redlock/core/script.ts';
+import { loadScripts, type Scripts } from '../../../src/locks/redlock/script/scripts.ts';
 import type { Lock } from '../../../src/redlock.ts';
 import type { LockLibrary, PortAdapter } from '../../../src/test-tools/lab/adapter/adapter.ts';
 import { checkHistory } from '../../../src/test-tools/lab/check/check-run.ts';

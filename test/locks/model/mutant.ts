@@ -5,7 +5,7 @@ import {
   loadScripts,
   type ScriptName,
   type Scripts,
-} from '../../../src/locks/redlock/core/script.ts';
+} from '../../../src/locks/redlock/script/scripts.ts';
 import { type Edit, editScripts } from '../../support/lab/edited-script.ts';
 import { HELD, WARM } from './scenario/outline.ts';
 import { type ScenarioName, scenarioOf } from './scenario.ts';

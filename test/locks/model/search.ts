@@ -7,7 +7,7 @@
  * number of delays (delay-bounded scheduling) and of the other moves makes the search finite.
  */
 import type { Script } from '../../../src/client/instance.ts';
-import { loadScripts, type ScriptName } from '../../../src/locks/redlock/core/script.ts';
+import { loadScripts, type ScriptName } from '../../../src/locks/redlock/script/scripts.ts';
 import { Clients } from './machine/client.ts';
 import { ScriptRunner } from './machine/server.ts';
 import { type Assumption, LOADED_KEYS } from './world/assumption.ts';

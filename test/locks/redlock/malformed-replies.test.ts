@@ -4,8 +4,8 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
+import { Lock } from '../../../src/locks/redlock/api/lock.ts';
 import { LockUnavailable } from '../../../src/locks/redlock/error.ts';
-import { Lock } from '../../../src/locks/redlock/lock.ts';
 import { quickOrFull } from '../../support/effort.ts';
 import { advanceUntilSettled, flushPending, quorumFixture } from '../../support/redlock/quorum.ts';
 import { tagReply } from '../../support/redlock/reply-tag.ts';

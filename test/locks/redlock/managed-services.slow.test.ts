@@ -10,7 +10,7 @@ import { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { EngineOptions } from '../../../src/embedded/engine/option/engine-option.ts';
 import { TARGET_NAMES } from '../../../src/embedded/portable/target/target.ts';
 import type { TargetName } from '../../../src/embedded/portable/target/target-types.ts';
-import { QuorumLocks } from '../../../src/locks/redlock/quorum-locks.ts';
+import { QuorumLocks } from '../../../src/locks/redlock/wiring/quorum-locks.ts';
 import { type Instance, type Lock, LockUnavailable, Redlock } from '../../../src/redlock.ts';
 import { createCachingEngine } from '../../support/compile-cache.ts';
 import {

@@ -1,7 +1,7 @@
 /** Distinguishing an outage from contention, slow networks, and shutting down. */
 import { Redis } from 'ioredis';
 import { describe, expect, it, vi } from 'vitest';
-import { Lock } from '../../../src/locks/redlock/lock.ts';
+import { Lock } from '../../../src/locks/redlock/api/lock.ts';
 import { LockLost, Redlock } from '../../../src/redlock.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 import {

@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
 import { DEFAULT_LIMITS } from '../../../src/locks/redlock/instance/limit.ts';
-import { QuorumLocks } from '../../../src/locks/redlock/quorum-locks.ts';
+import { QuorumLocks } from '../../../src/locks/redlock/wiring/quorum-locks.ts';
 import DropIn from '../../../src/node-redlock.ts';
 import type { LockOptions, LockTelemetry } from '../../../src/redlock.ts';
 import { quickSample } from '../../support/quick-sample.ts';

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { it, onTestFinished } from 'vitest';
-import { loadScripts } from '../../../src/locks/redlock/core/script.ts';
+import { loadScripts } from '../../../src/locks/redlock/script/scripts.ts';
 import { quickOrFull } from '../../support/effort.ts';
 import { oracleAvailable, requireOracle } from '../../support/redis/oracle.ts';
 import { SEED } from '../../support/seed.ts';

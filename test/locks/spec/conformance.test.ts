@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { loadScripts } from '../../../src/locks/redlock/core/script.ts';
+import { loadScripts } from '../../../src/locks/redlock/script/scripts.ts';
 import { quickOrFull } from '../../support/effort.ts';
 import { IS_SAMPLED, quickOrSlow } from '../../support/quick-sample.ts';
 import { SEED } from '../../support/seed.ts';

@@ -4,7 +4,7 @@ import {
   loadScripts,
   type ScriptName,
   type Scripts,
-} from '../../../src/locks/redlock/core/script.ts';
+} from '../../../src/locks/redlock/script/scripts.ts';
 
 /** Without a script's name, the edit applies to every script that contains the fragment. */
 export type Edit = readonly [from: string | RegExp, to: string, script?: ScriptName];

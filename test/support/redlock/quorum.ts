@@ -11,8 +11,8 @@ import { toInstance } from '../../../src/client/lock/to-instance.ts';
 import type { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { RestartOptions } from '../../../src/embedded/engine/fault-option.ts';
 import type { RedlockOptions } from '../../../src/locks/redlock/option.ts';
-import { QuorumLocks } from '../../../src/locks/redlock/quorum-locks.ts';
 import type { Safeguards } from '../../../src/locks/redlock/voting/safeguards.ts';
+import { QuorumLocks } from '../../../src/locks/redlock/wiring/quorum-locks.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { createCachingEngine } from '../compile-cache.ts';
 

@@ -6,7 +6,7 @@ import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { closeSync, constants, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Lock } from '../../../locks/redlock/lock.ts';
+import type { Lock } from '../../../locks/redlock/api/lock.ts';
 import { forwardSignals, onSignals } from '../../terminal/signal.ts';
 import { startCommand } from '../../terminal/start-command.ts';
 import { currentSessionId, Job, jobEnvironment } from './job.ts';

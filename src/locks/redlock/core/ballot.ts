@@ -6,8 +6,8 @@
  * faster: with 64 locks at once, using only the reducer took 5 to 9% more CPU time. A ballot has one of the two at a time.
  */
 import type { World } from '../../../base/world.ts';
+import type { Claim, LeaseRequest } from '../message/request.ts';
 import { isQuorum, type Quorum } from './quorum.ts';
-import type { Claim, LeaseRequest } from './request.ts';
 import {
   askedInstances,
   createRound,

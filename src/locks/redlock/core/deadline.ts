@@ -4,8 +4,8 @@
  * only end it.
  */
 import type { World } from '../../../base/world.ts';
+import type { Claim } from '../message/request.ts';
 import type { Ballot } from './ballot.ts';
-import type { Claim } from './request.ts';
 import { elapsedMs, type Lease, MIN_VALIDITY_MS, readClocks, remainingMs } from './validity.ts';
 
 export class Deadline {

@@ -24,8 +24,8 @@
  */
 import { isError } from '../../../base/error.ts';
 import { textOf } from '../../../client/normalise-reply.ts';
+import { findField, findNumber } from '../message/answer.ts';
 import { isQuorum, type Quorum, recoveryReadCountOf } from './quorum.ts';
-import { findField, findNumber } from './reply.ts';
 import { tokenFromClock } from './token-clock.ts';
 
 /** The state of an instance's record. */

@@ -8,11 +8,11 @@
  * In a quorum, a release reaches the servers one after another. The caller that gets the lock through it can reclaim the lock on a
  * server in a grace period before the release arrives there. So a server proves nothing if it has reported one since the last renewal.
  */
-import type { Holder } from '../core/holder.ts';
+import type { Holder } from '../core/holder-requests.ts';
 import { isQuorum } from '../core/quorum.ts';
 import { readClocks, remainingMs } from '../core/validity.ts';
 import type { Verdict } from '../error.ts';
-import { parseMissingLock } from '../failure/release-vote.ts';
+import { parseMissingLock } from '../failure/release-verdict.ts';
 import type { Grant } from '../voting/grant.ts';
 import { countReconnects, type QuorumContext } from '../voting/quorum-context.ts';
 

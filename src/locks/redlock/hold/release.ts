@@ -3,14 +3,14 @@
  * instance hands the lock to the first waiter in its queue, or publishes the release if there is none.
  */
 import { isQuorum } from '../core/quorum.ts';
-import type { Request } from '../core/request.ts';
 import {
   countReleased,
   countSubscribers,
   parseReleaseVerdict,
   type ReleaseVerdict,
-} from '../failure/release-vote.ts';
+} from '../failure/release-verdict.ts';
 import type { ServerHealth } from '../instance/server-health.ts';
+import type { Request } from '../message/request.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { TimedOperation } from '../scheduling/shared-timer.ts';
 import type { PendingReleases } from '../voting/pending-releases.ts';

@@ -6,7 +6,7 @@
  * after a reconnect, and when a probe shows that the instance answers although the backlog is full.
  */
 import type { World } from '../../../base/world.ts';
-import type { Request } from '../core/request.ts';
+import type { Request } from '../message/request.ts';
 import type { ServerHealth } from './server-health.ts';
 
 const MAX_BACKLOG_BYTES = 32 * 2 ** 20;

@@ -3,7 +3,7 @@
  * TTL. The timer doesn't keep the process alive.
  */
 import type { Timer, World } from '../../../base/world.ts';
-import type { Request } from '../core/request.ts';
+import type { Request } from '../message/request.ts';
 
 /**
  * The maximum number of releases waiting for a retry. Newer ones are dropped, because the oldest matter most: their

@@ -1,6 +1,6 @@
 /** Joins the requests of a batch into one. */
-import type { Request } from '../core/request.ts';
-import type { ScriptName } from '../core/script.ts';
+import type { Request } from '../message/request.ts';
+import type { ScriptName } from '../script/scripts.ts';
 
 /** Concatenates a batch of requests, and caches the result for the other instances that get the same batch. */
 export class RequestMerger {

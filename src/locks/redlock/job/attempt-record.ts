@@ -1,5 +1,5 @@
 /** The record of a job's last attempt, as schedule.lua stores it on one instance. Its times are by that instance's clock. */
-import { extractLabel } from '../failure/holder.ts';
+import { extractLabel } from '../failure/blocking-holder.ts';
 
 /** The last attempt of a {@link Redlock.runOnce} job. {@link Redlock.lastRun} returns it. */
 export interface JobRun {

@@ -3,15 +3,15 @@
  * loops through an outage. With them it queues for the lock, and so learns at once when an attempt ends or its lock expires.
  */
 import { isError, tryOrUndefined } from '../../../base/error.ts';
+import { withLockScope } from '../call/callback.ts';
 import { LockLost, LockUnavailable } from '../error.ts';
 import { isUnsupported, pauseLeftMs } from '../failure/advice.ts';
 import { type LockOptions, MAX_DURATION_MS } from '../option.ts';
-import type { Outcome } from '../quorum-locks.ts';
 import { sleep } from '../scheduling/sleep.ts';
-import { withLockScope } from '../using.ts';
 import { areClientsClosed } from '../voting/quorum-context.ts';
 import { precautionLeftMs } from '../wait/precaution.ts';
 import { retryDelayMs } from '../wait/retry.ts';
+import type { Outcome } from '../wiring/quorum-locks.ts';
 import type { Attempt } from './attempt-record.ts';
 import { hasRetriesLeft } from './plan.ts';
 import { type Job, Turn, type TurnState } from './turn.ts';

@@ -1,8 +1,9 @@
 /** Implements `lastRun`, which reports a job's last attempt. */
+
+import { inspect } from '../inspect/inspect.ts';
 import { normalizeResources } from '../option.ts';
-import type { QuorumLocks } from '../quorum-locks.ts';
+import type { QuorumLocks } from '../wiring/quorum-locks.ts';
 import { findLatest, type JobRun, toJobRun } from './attempt-record.ts';
-import { inspect } from './inspect.ts';
 import { Schedule } from './schedule.ts';
 
 /** @throws LockUnavailable if no quorum answers */

@@ -1,9 +1,9 @@
 /** One turn of a `runOnce` call under the job's lock: it reads the schedule, claims an attempt, runs it and records the outcome. */
-import type { Lock } from '../lock.ts';
-import type { Outcome, QuorumLocks } from '../quorum-locks.ts';
+import type { Lock } from '../api/lock.ts';
+import type { LockCallback } from '../call/callback.ts';
 import { sleep } from '../scheduling/sleep.ts';
-import type { LockCallback } from '../using.ts';
 import { areClientsClosed } from '../voting/quorum-context.ts';
+import type { Outcome, QuorumLocks } from '../wiring/quorum-locks.ts';
 import { type Attempt, formatAttemptId } from './attempt-record.ts';
 import { type JobTerms, type Plan, pauseAfterMs, planAttempt } from './plan.ts';
 import { Schedule } from './schedule.ts';

@@ -4,11 +4,11 @@
  * over only once, so only one adopter gets a quorum.
  */
 
-import { markPermitValue, type NewValue } from '../core/lock-value.ts';
 import { recoveryReadCountOf } from '../core/quorum.ts';
-import { adoptRequest } from '../core/request.ts';
 import { LockLost, type Verdict } from '../error.ts';
 import type { TransferTicket } from '../hold/ticket.ts';
+import { markPermitValue, type NewValue } from '../message/lock-value.ts';
+import { adoptRequest } from '../message/request.ts';
 import type { Caller } from '../wait/caller.ts';
 import { ExclusiveKind, type RoundRequest } from './exclusive.ts';
 

@@ -3,9 +3,9 @@
  * in Redis. All other kinds override a part of this.
  */
 
-import type { NewValue } from '../core/lock-value.ts';
-import { acquireRequest, type NewClaim, writerWaitingRequest } from '../core/request.ts';
 import type { Verdict } from '../error.ts';
+import type { NewValue } from '../message/lock-value.ts';
+import { acquireRequest, type NewClaim, writerWaitingRequest } from '../message/request.ts';
 import { sleep, type Waker, wakerOf } from '../scheduling/sleep.ts';
 import { areClientsClosed, areClientsReconnecting, type QuorumContext } from '../voting/quorum-context.ts';
 import { type RoundParams, RoundRunner, type RoundTerms } from '../voting/round-runner.ts';

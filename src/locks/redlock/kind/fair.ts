@@ -8,11 +8,11 @@
  * tickets concurrently or don't use `fair`. The queues only decide the order; mutual exclusion doesn't depend on them.
  */
 
-import { keysOf, type ResourceKeys } from '../core/key.ts';
-import type { NewValue } from '../core/lock-value.ts';
 import { isQuorum, type Quorum } from '../core/quorum.ts';
-import { findNumber, hasKeyword } from '../core/reply.ts';
-import { type QueueAction, queueRequest, type Request } from '../core/request.ts';
+import { findNumber, hasKeyword } from '../message/answer.ts';
+import { keysOf, type ResourceKeys } from '../message/key.ts';
+import type { NewValue } from '../message/lock-value.ts';
+import { type QueueAction, queueRequest, type Request } from '../message/request.ts';
 import { runQuery, toVerdicts } from '../voting/ask-quorum.ts';
 import type { RoundRunner, RoundTerms } from '../voting/round-runner.ts';
 import type { Caller } from '../wait/caller.ts';

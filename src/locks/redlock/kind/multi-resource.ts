@@ -6,13 +6,13 @@
  * its reservations from time to time, and keeps the next ones twice as long.
  */
 
-import { type NewValue, toReservationValue } from '../core/lock-value.ts';
+import { type NewValue, toReservationValue } from '../message/lock-value.ts';
 import {
   acquireOrReserveRequest,
   type Claim,
   releaseRequest,
   stopReservingRequest,
-} from '../core/request.ts';
+} from '../message/request.ts';
 import type { Caller } from '../wait/caller.ts';
 import { ExclusiveKind, type RoundRequest } from './exclusive.ts';
 

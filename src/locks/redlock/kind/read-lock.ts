@@ -7,7 +7,9 @@
  * that reserves (see wait.lua). When its turn comes, it gives the reservation up right before it asks for the read lock.
  */
 
-import { type NewValue, toReservationValue } from '../core/lock-value.ts';
+import type { Verdict } from '../error.ts';
+import type { GrantOwner } from '../instance/request-batcher.ts';
+import { type NewValue, toReservationValue } from '../message/lock-value.ts';
 import {
   acquireOrReserveRequest,
   type Claim,
@@ -16,9 +18,7 @@ import {
   readLockRequest,
   releaseRequest,
   stopReservingRequest,
-} from '../core/request.ts';
-import type { Verdict } from '../error.ts';
-import type { GrantOwner } from '../instance/request-batcher.ts';
+} from '../message/request.ts';
 import { flushRequests } from '../voting/quorum-context.ts';
 import type { Caller } from '../wait/caller.ts';
 import type { CallerGroup, GroupMember } from '../wait/caller-group.ts';

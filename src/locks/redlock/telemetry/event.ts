@@ -3,7 +3,7 @@
  * channel `tidelock:redlock:<kind>`.
  */
 import type { LossReason, UnavailableReason, Verdict } from '../error.ts';
-import type { ReleaseVerdict } from '../failure/release-vote.ts';
+import type { ReleaseVerdict } from '../failure/release-verdict.ts';
 
 /** Published after each round, which is one attempt to acquire a lock from the servers. */
 export interface RoundEvent {

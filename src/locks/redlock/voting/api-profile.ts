@@ -1,7 +1,8 @@
 /** Everything in which the locks behind `tidelock/redlock`, the drop-in and `tidelock lock` differ, apart from their options. */
-import type { KeyLayout } from '../core/key.ts';
-import { loadScripts, type Scripts } from '../core/script.ts';
+
 import type { Api } from '../instance/checklist.ts';
+import type { KeyLayout } from '../message/key.ts';
+import { loadScripts, type Scripts } from '../script/scripts.ts';
 
 export interface ApiProfile {
   /** The API whose options the warnings name. */

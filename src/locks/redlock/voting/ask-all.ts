@@ -3,7 +3,7 @@
  * is for requests that aren't part of a voting round on a lock.
  */
 import { isQuorum } from '../core/quorum.ts';
-import type { Request } from '../core/request.ts';
+import type { Request } from '../message/request.ts';
 import { instanceTimeoutOf, replyTimeoutMs, type Settings } from '../option.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
 import type { QuorumContext } from './quorum-context.ts';

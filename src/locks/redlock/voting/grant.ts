@@ -1,8 +1,8 @@
 /** The result of winning a lock, whether in a round or by a hand-over. It is all that hold/ knows of the acquisition. */
-import type { Holder } from '../core/holder.ts';
-import type { Claim } from '../core/request.ts';
+import type { Holder } from '../core/holder-requests.ts';
 import type { Lease } from '../core/validity.ts';
 import type { Verdict } from '../error.ts';
+import type { Claim } from '../message/request.ts';
 import type { PendingReleases } from './pending-releases.ts';
 
 /** Slow instances can still answer after the grant, which changes the members that describe them. */

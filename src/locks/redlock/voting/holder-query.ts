@@ -1,10 +1,10 @@
 /** Asks a quorum who holds a lock. */
 
-import type { ResourceKeys } from '../core/key.ts';
 import { isQuorum, type Quorum } from '../core/quorum.ts';
-import { findField, findNumber, hasKeyword } from '../core/reply.ts';
-import { holderQueryRequest } from '../core/request.ts';
-import { extractLabel } from '../failure/holder.ts';
+import { extractLabel } from '../failure/blocking-holder.ts';
+import { findField, findNumber, hasKeyword } from '../message/answer.ts';
+import type { ResourceKeys } from '../message/key.ts';
+import { holderQueryRequest } from '../message/request.ts';
 import { askQuorum } from './ask-quorum.ts';
 import type { QuorumContext } from './quorum-context.ts';
 

@@ -8,13 +8,13 @@
  * also excludes the lists of past deployments.
  */
 import type { World } from '../../../base/world.ts';
-import { isSingleServerValue } from '../core/lock-value.ts';
 import type { Quorum } from '../core/quorum.ts';
-import { findField, findNumber, hasKeyword } from '../core/reply.ts';
-import type { Request } from '../core/request.ts';
 import { holderValueIn } from '../core/vote.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
 import { warnOfDuplicateServer, warnOfOtherServers } from '../instance/warning.ts';
+import { findField, findNumber, hasKeyword } from '../message/answer.ts';
+import { isSingleServerValue } from '../message/lock-value.ts';
+import type { Request } from '../message/request.ts';
 import { isSimulation } from '../scheduling/async-context.ts';
 
 /** The interval doubles after each survey. A Redlock that only lives for one short request sends none. */

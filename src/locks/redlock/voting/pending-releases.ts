@@ -5,8 +5,8 @@
  * flight to that instance, a new one is sent only if the one in flight fails or times out.
  */
 import { blocksQuorum } from '../core/quorum.ts';
-import { type Claim, type Request, releaseRequest } from '../core/request.ts';
-import { countReleased } from '../failure/release-vote.ts';
+import { countReleased } from '../failure/release-verdict.ts';
+import { type Claim, type Request, releaseRequest } from '../message/request.ts';
 import { instanceTimeoutOf } from '../option.ts';
 import type { TimedOperation } from '../scheduling/shared-timer.ts';
 import type { QuorumContext } from './quorum-context.ts';

@@ -8,8 +8,8 @@ import {
   planRecovery,
   type RecordState,
 } from '../core/recovery-plan.ts';
-import type { Request } from '../core/request.ts';
 import type { Verdict } from '../error.ts';
+import type { Request } from '../message/request.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 

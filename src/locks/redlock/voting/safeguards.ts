@@ -1,9 +1,9 @@
 /** The switches with which tests turn a safety measure off, or scale it to short TTLs. Production always uses the defaults. */
 import type { RoundSafeguards } from '../core/ballot.ts';
 import { FAILOVER_OVERLAP_MS } from '../core/restart-check.ts';
-import type { Scripts } from '../core/script.ts';
 import { DEFAULT_LIMITS, type Limits } from '../instance/limit.ts';
 import type { Settings } from '../option.ts';
+import type { Scripts } from '../script/scripts.ts';
 
 /** The safety measures of the locks, which tests turn off or scale to short TTLs. */
 export interface Safeguards extends RoundSafeguards {

@@ -3,9 +3,9 @@
  * may be old, or the caller may have waited in a queue without ever asking.
  */
 import { isQuorum } from '../core/quorum.ts';
-import { holderQueryRequest } from '../core/request.ts';
 import { isHealthyVerdict, type Verdict } from '../error.ts';
-import { parseHolder } from '../failure/holder.ts';
+import { parseHolder } from '../failure/blocking-holder.ts';
+import { holderQueryRequest } from '../message/request.ts';
 import { runQuery, toVerdicts } from '../voting/ask-quorum.ts';
 import { listPossibleHolders, parseHolderReport } from '../voting/holder-query.ts';
 import type { Blocker, Caller } from './caller.ts';

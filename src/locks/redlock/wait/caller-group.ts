@@ -4,7 +4,7 @@
  * their kind of lock expects a grant, and otherwise wait here, in the order of their calls.
  */
 import type { Verdict } from '../error.ts';
-import type { BlockingHolder } from '../failure/holder.ts';
+import type { BlockingHolder } from '../failure/blocking-holder.ts';
 import { Latch } from '../scheduling/latch.ts';
 import type { Waker } from '../scheduling/sleep.ts';
 import type { LocalQueue, Turn, TurnHolder } from './local-queue.ts';

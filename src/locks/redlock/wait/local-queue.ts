@@ -14,7 +14,7 @@
  * as many times as there were waiters when this process got it. Then the process yields once.
  */
 import type { Verdict } from '../error.ts';
-import type { BlockingHolder } from '../failure/holder.ts';
+import type { BlockingHolder } from '../failure/blocking-holder.ts';
 
 /**
  * A caller's turn in the local queue. Until the turn ends, no other caller in this process asks the instances for the

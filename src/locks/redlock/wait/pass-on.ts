@@ -1,6 +1,7 @@
 /** Gives up a grant or a reservation that no caller will use. */
-import { type Claim, releaseRequest } from '../core/request.ts';
+
 import type { RequestBatcher } from '../instance/request-batcher.ts';
+import { type Claim, releaseRequest } from '../message/request.ts';
 
 /** Releases the claim on one instance, which hands it to its next waiter. */
 export function passOn(batcher: RequestBatcher | undefined, claim: Claim, ttlMs: number): void {

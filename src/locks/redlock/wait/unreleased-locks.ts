@@ -3,7 +3,7 @@
  * mistaken for a grant that nobody wants. That includes locks that it no longer holds, because someone may still rely on
  * one: its adopter, work that has outlasted `close`, or a process that has rebuilt and extended it.
  */
-import { sequenceNumberOf } from '../core/lock-value.ts';
+import { sequenceNumberOf } from '../message/lock-value.ts';
 
 const DEFAULT_CAPACITY = 1_024;
 

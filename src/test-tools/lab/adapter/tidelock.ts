@@ -1,13 +1,13 @@
 /** The adapter for tidelock's own Redlock, which connects through the Instance interface. */
 
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
+import type { Lock } from '../../../locks/redlock/api/lock.ts';
 import { LockLost, LockUnavailable } from '../../../locks/redlock/error.ts';
 import { Election } from '../../../locks/redlock/job/election.ts';
 import { runOnce } from '../../../locks/redlock/job/run-once.ts';
-import type { Lock } from '../../../locks/redlock/lock.ts';
 import type { LockOptions, RedlockOptions } from '../../../locks/redlock/option.ts';
-import { QuorumLocks } from '../../../locks/redlock/quorum-locks.ts';
 import type { Safeguards } from '../../../locks/redlock/voting/safeguards.ts';
+import { QuorumLocks } from '../../../locks/redlock/wiring/quorum-locks.ts';
 import type { AcquireRequest, LockKeyReader, LockLibrary, PortAdapter, PortContext } from './adapter.ts';
 
 /** Options for {@link tidelockAdapter}. */

@@ -4,7 +4,7 @@
  * A release can hand the lock to a waiter, so one client's call may write another client's value. The owner of a value
  * must therefore be recorded when the value is first sent, not when it is written.
  */
-import { createValuePattern } from '../../../locks/redlock/core/lock-value.ts';
+import { createValuePattern } from '../../../locks/redlock/message/lock-value.ts';
 import type { Recorder, SendingCall } from './recorder.ts';
 
 const LOCK_VALUE_PATTERN = createValuePattern();

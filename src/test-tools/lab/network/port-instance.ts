@@ -4,7 +4,7 @@
  */
 import { engineInstance } from '../../../client/engine/adapter.ts';
 import type { Instance, Script, Unsubscribe } from '../../../client/instance.ts';
-import { findTag, removeTag } from '../../../locks/redlock/core/reply-tag.ts';
+import { findTag, removeTag } from '../../../locks/redlock/message/reply-tag.ts';
 import { recordOwners, replaceValuesWithOwners } from '../history/lock-value.ts';
 import type { SendingCall } from '../history/recorder.ts';
 import type { Link } from './link.ts';

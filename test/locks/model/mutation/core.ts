@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
 
 const CORE = [
-  'src/locks/redlock/core/*.ts',
+  'src/locks/redlock/{core,message,script}/*.ts',
   'src/locks/redlock/hold/trust.ts',
   'src/locks/node-redlock/shard-check.ts',
   'lua/locks/{acquire,admit,extend,inspect,join,raise,release,share}.lua',

@@ -17,13 +17,13 @@ const MISTAKES = [
   },
   {
     name: 'close() releases a lock that is in use',
-    file: 'shutdown.ts',
+    file: 'shutdown/shutdown.ts',
     edit: ["held.abandon('was left to expire by close()')", 'void held.release()'],
     scenario: 'close, with work running',
   },
   {
     name: 'an extension on a cluster leaves out the backup',
-    file: 'core/holder.ts',
+    file: 'core/holder-requests.ts',
     edit: ['!server.mayEvict', 'true'],
     scenario: 'eviction, renewals on a cluster',
   },

@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { loadScripts, type ScriptName, type Scripts } from '../../../../src/locks/redlock/core/script.ts';
+import { loadScripts, type ScriptName, type Scripts } from '../../../../src/locks/redlock/script/scripts.ts';
 import { checkHistory } from '../../../../src/test-tools/lab/check/check-run.ts';
 import { EnginePool } from '../../../../src/test-tools/lab/instance/engine-pool.ts';
 import { run } from '../../../../src/test-tools/lab/run/run.ts';

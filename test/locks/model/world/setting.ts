@@ -1,6 +1,6 @@
 /** The fixed circumstances of a search: the deployment, the clocks, and the code under test. */
 import type { Script } from '../../../../src/client/instance.ts';
-import type { Scripts } from '../../../../src/locks/redlock/core/script.ts';
+import type { Scripts } from '../../../../src/locks/redlock/script/scripts.ts';
 import { type Rules, rulesOf } from '../../invariant/rules.ts';
 import type { Clients } from '../machine/client.ts';
 import type { Library, ProcessSetup } from '../machine/process.ts';

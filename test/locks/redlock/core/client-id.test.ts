@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { RealWorld } from '../../../../src/base/world.ts';
 import { toInstance } from '../../../../src/client/lock/to-instance.ts';
 import { Engine } from '../../../../src/index.ts';
-import { QuorumLocks } from '../../../../src/locks/redlock/quorum-locks.ts';
+import { QuorumLocks } from '../../../../src/locks/redlock/wiring/quorum-locks.ts';
 
 class PausingWorld extends RealWorld {
   wallMs = 1_800_000_000_000;

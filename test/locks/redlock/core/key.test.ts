@@ -6,7 +6,7 @@ import {
   parseLockKey,
   restartRecordKey,
   SlotRecordKeys,
-} from '../../../../src/locks/redlock/core/key.ts';
+} from '../../../../src/locks/redlock/message/key.ts';
 import { quickRuns } from '../../../support/quick-sample.ts';
 
 describe('keysOf', () => {

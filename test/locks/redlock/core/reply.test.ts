@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseAnswers } from '../../../../src/locks/redlock/core/reply.ts';
+import { parseAnswers } from '../../../../src/locks/redlock/message/answer.ts';
 
 /** One-line replies, each with its parsed answer. */
 const LINES: readonly (readonly [string, unknown])[] = [

@@ -8,7 +8,7 @@ import { Command, Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { engineInstance } from '../../../../src/client/engine/adapter.ts';
 import type { Engine } from '../../../../src/index.ts';
-import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
+import { loadScripts } from '../../../../src/locks/redlock/script/scripts.ts';
 import {
   LOCK_CHANNELS,
   type Lock,

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { buildCallArguments } from '../../../../src/locks/redlock/core/call-prefix.ts';
-import type { Request } from '../../../../src/locks/redlock/core/request.ts';
 import { RequestMerger } from '../../../../src/locks/redlock/instance/request-merger.ts';
+import { buildCallArguments } from '../../../../src/locks/redlock/message/head.ts';
+import type { Request } from '../../../../src/locks/redlock/message/request.ts';
 import { SEED } from '../../../support/seed.ts';
 
 const HEAD = { firstKey: 'record', args: ['head'] } as const;

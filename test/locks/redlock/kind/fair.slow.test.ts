@@ -1,7 +1,7 @@
 /** Fair locks: callers are served in request order, and how often one is overtaken. */
 import { describe, expect, it } from 'vitest';
+import { Lock } from '../../../../src/locks/redlock/api/lock.ts';
 import { LockUnavailable } from '../../../../src/locks/redlock/error.ts';
-import { Lock } from '../../../../src/locks/redlock/lock.ts';
 import type { LockOptions } from '../../../../src/locks/redlock/option.ts';
 import { IS_SOAK, quickOrFull } from '../../../support/effort.ts';
 import {

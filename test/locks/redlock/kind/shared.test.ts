@@ -1,7 +1,7 @@
 /** Read-write locks. */
 import { describe, expect, it } from 'vitest';
+import { Lock } from '../../../../src/locks/redlock/api/lock.ts';
 import { LockUnavailable } from '../../../../src/locks/redlock/error.ts';
-import { Lock } from '../../../../src/locks/redlock/lock.ts';
 import {
   advanceTime,
   advanceUntilSettled,

@@ -4,8 +4,8 @@
  * acquiring.test.ts.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { Lock } from '../../../../src/locks/redlock/api/lock.ts';
 import { LockLost } from '../../../../src/locks/redlock/error.ts';
-import { Lock } from '../../../../src/locks/redlock/lock.ts';
 import {
   advanceTime,
   advanceUntilSettled,

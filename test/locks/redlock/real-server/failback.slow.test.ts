@@ -3,7 +3,7 @@ import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { toInstances } from '../../../../src/client/lock/to-instance.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { QuorumLocks } from '../../../../src/locks/redlock/quorum-locks.ts';
+import { QuorumLocks } from '../../../../src/locks/redlock/wiring/quorum-locks.ts';
 import { LockUnavailable, Redlock } from '../../../../src/redlock.ts';
 import { freePort } from '../../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';

@@ -1,7 +1,7 @@
 /** Bursts of calls on a server that is healthy, but works through them one by one. Time is virtual. */
 import { expect, it } from 'vitest';
 import { DEFAULT_LIMITS } from '../../../../src/locks/redlock/instance/limit.ts';
-import { QuorumLocks } from '../../../../src/locks/redlock/quorum-locks.ts';
+import { QuorumLocks } from '../../../../src/locks/redlock/wiring/quorum-locks.ts';
 import { Redlock } from '../../../../src/redlock.ts';
 import { startBusyServer } from '../../../support/redlock/virtual-network.ts';
 

@@ -35,11 +35,16 @@ it("the README's table of reasons has a row for each function that check.lua tri
   expect(namesIn('lua/locks/README.md', /^\| `(\w+)` \|/gm)).toEqual(reasons);
 });
 
-it('lua/locks/README.md lists every file in src/locks/redlock/core, and none imports other lock code', () => {
+const filesIn = (directory: string) =>
+  readdirSync(join(ROOT, 'src/locks/redlock', directory)).map((name) => `${directory}/${name}`);
+
+it('lua/locks/README.md lists every file in core and message', () => {
   const page = readProjectFile('lua/locks/README.md');
-  const files = readdirSync(join(ROOT, 'src/locks/redlock/core'));
-  expect(files.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
-  expect(
-    files.filter((name) => /from '\.\.\/(?!\.\.\/)/.test(readProjectFile(`src/locks/redlock/core/${name}`))),
-  ).toEqual([]);
+  expect(['core', 'message'].flatMap(filesIn).filter((file) => !page.includes(`\`${file}\``))).toEqual([]);
+});
+
+it('core, message and script import no other lock code', () => {
+  const importsOther = (file: string) =>
+    /from '\.\.\/(?!\.\.\/|message\/|script\/)/.test(readProjectFile(`src/locks/redlock/${file}`));
+  expect(['core', 'message', 'script'].flatMap(filesIn).filter(importsOther)).toEqual([]);
 });

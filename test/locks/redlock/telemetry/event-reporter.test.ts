@@ -2,8 +2,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { describe, expect, it } from 'vitest';
-import type { QuorumLocks } from '../../../../src/locks/redlock/quorum-locks.ts';
 import { LOCK_CHANNELS, type LockEvent } from '../../../../src/locks/redlock/telemetry/event.ts';
+import type { QuorumLocks } from '../../../../src/locks/redlock/wiring/quorum-locks.ts';
 import type { RedlockOptions } from '../../../../src/redlock.ts';
 import {
   advanceTime,

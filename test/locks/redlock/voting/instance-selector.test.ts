@@ -3,7 +3,7 @@
  * miss nothing.
  */
 import { describe, expect, it } from 'vitest';
-import { Lock } from '../../../../src/locks/redlock/lock.ts';
+import { Lock } from '../../../../src/locks/redlock/api/lock.ts';
 import {
   advanceTime,
   advanceUntilSettled,

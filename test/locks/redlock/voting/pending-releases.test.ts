@@ -1,7 +1,7 @@
 /** A grant that arrives too late to be used must be released, or it would block the lock until it expires. */
 import { describe, expect, it, vi } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
-import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
+import { keysOf } from '../../../../src/locks/redlock/message/key.ts';
 import { resolveProfile } from '../../../../src/locks/redlock/voting/api-profile.ts';
 import { PendingReleases } from '../../../../src/locks/redlock/voting/pending-releases.ts';
 import { buildContext } from '../../../../src/locks/redlock/voting/quorum-context.ts';

@@ -1,9 +1,9 @@
 /** How a new quorum is initialised, and how an instance that has lost its data rejoins it. */
 import { describe, expect, it, vi } from 'vitest';
+import { Lock } from '../../../../src/locks/redlock/api/lock.ts';
 import { quorumOf } from '../../../../src/locks/redlock/core/quorum.ts';
 import { planRecovery, type RecordState } from '../../../../src/locks/redlock/core/recovery-plan.ts';
 import type { LockUnavailable } from '../../../../src/locks/redlock/error.ts';
-import { Lock } from '../../../../src/locks/redlock/lock.ts';
 import {
   advanceTime,
   advanceUntilSettled,

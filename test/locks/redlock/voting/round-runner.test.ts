@@ -2,9 +2,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
-import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
-import type { NewValue } from '../../../../src/locks/redlock/core/lock-value.ts';
-import { acquireRequest } from '../../../../src/locks/redlock/core/request.ts';
 import {
   createRound,
   type Round,
@@ -12,6 +9,9 @@ import {
   stepRound,
 } from '../../../../src/locks/redlock/core/round.ts';
 import { parseVote } from '../../../../src/locks/redlock/core/vote.ts';
+import { keysOf } from '../../../../src/locks/redlock/message/key.ts';
+import type { NewValue } from '../../../../src/locks/redlock/message/lock-value.ts';
+import { acquireRequest } from '../../../../src/locks/redlock/message/request.ts';
 import { resolveProfile } from '../../../../src/locks/redlock/voting/api-profile.ts';
 import { buildContext } from '../../../../src/locks/redlock/voting/quorum-context.ts';
 import { RoundRunner } from '../../../../src/locks/redlock/voting/round-runner.ts';

@@ -1,6 +1,6 @@
 /** A caller that gives up must leave nothing in Redis that holds others up. Time is virtual, and a round trip takes 10 ms. */
 import { describe, expect, it } from 'vitest';
-import { parseLockKey } from '../../../../src/locks/redlock/core/key.ts';
+import { parseLockKey } from '../../../../src/locks/redlock/message/key.ts';
 import { type LockOptions, Redlock } from '../../../../src/redlock.ts';
 import { quickOrSlow } from '../../../support/quick-sample.ts';
 import { Network } from '../../../support/redlock/virtual-network.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
-import { LockValues, markPermitValue } from '../../../../src/locks/redlock/core/lock-value.ts';
+import { LockValues, markPermitValue } from '../../../../src/locks/redlock/message/lock-value.ts';
 import { UnreleasedLocks } from '../../../../src/locks/redlock/wait/unreleased-locks.ts';
 import {
   advanceTime,

@@ -1,5 +1,5 @@
 /** Translates the specification's states and hosts to Redis keys and INFO replies. */
-import type { ResourceKeys } from '../../../../src/locks/redlock/core/key.ts';
+import type { ResourceKeys } from '../../../../src/locks/redlock/message/key.ts';
 import { type Entry, fieldOf, type Host as ScriptHost } from '../../model/machine/server.ts';
 import type { Expiring, Host, Resource, State, Witness } from '../state.ts';
 import { PERMIT_WAITERS } from './draw.ts';

@@ -1,7 +1,8 @@
 /** Draws a request of each kind, both for the specification and, through the client's own builders, for the scripts. */
-import type { NewValue } from '../../../../src/locks/redlock/core/lock-value.ts';
+
 import { admitArgsOf } from '../../../../src/locks/redlock/core/recovery-plan.ts';
-import * as build from '../../../../src/locks/redlock/core/request.ts';
+import type { NewValue } from '../../../../src/locks/redlock/message/lock-value.ts';
+import * as build from '../../../../src/locks/redlock/message/request.ts';
 import { identifyRequest } from '../../../../src/locks/redlock/voting/overlap-check.ts';
 import { touchBackup } from '../backup.ts';
 import * as spec from '../lock.ts';

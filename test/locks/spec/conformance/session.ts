@@ -2,10 +2,10 @@
 import assert from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
 import type { Script } from '../../../../src/client/instance.ts';
-import { buildCallArguments, createCallPrefixes } from '../../../../src/locks/redlock/core/call-prefix.ts';
-import { parseAnswers } from '../../../../src/locks/redlock/core/reply.ts';
-import type { Scripts } from '../../../../src/locks/redlock/core/script.ts';
 import { RequestMerger } from '../../../../src/locks/redlock/instance/request-merger.ts';
+import { parseAnswers } from '../../../../src/locks/redlock/message/answer.ts';
+import { buildCallArguments, createCallPrefixes } from '../../../../src/locks/redlock/message/head.ts';
+import type { Scripts } from '../../../../src/locks/redlock/script/scripts.ts';
 import type { Entry, Host as ScriptHost, ScriptOutcome } from '../../model/machine/server.ts';
 import { restore } from '../backup.ts';
 import { check, type Knowledge, retire } from '../restart.ts';

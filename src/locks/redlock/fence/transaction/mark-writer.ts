@@ -7,7 +7,7 @@ import type { LockHandle } from '../../hold/lock-view.ts';
 import { isSimulation } from '../../scheduling/async-context.ts';
 import { isKnownLost } from '../diagnosis.ts';
 import type { StoredMark } from './dialect.ts';
-import { createStaleToken, type Holder } from './holder.ts';
+import { createStaleToken, type Holder } from './fenced-holder.ts';
 import type { MarkTable } from './mark-table.ts';
 import type { PendingStatements } from './pending-statements.ts';
 

@@ -1,8 +1,8 @@
 /** The options of `transactionFence` and of its `using`. */
 import { checkFunction, checkInteger, checkOneOf } from '../../../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../../../base/option-name.ts';
+import { assertKnownOptionNames } from '../../api/option-check.ts';
 import { LOCK_OPTION_NAMES, type LockOptions } from '../../option.ts';
-import { assertKnownOptionNames } from '../../option-check.ts';
 import { checkIdentifier } from '../sql-name.ts';
 import { DIALECTS, type SqlDialect } from './dialect.ts';
 import type { MaybeAsync } from './maybe-async.ts';

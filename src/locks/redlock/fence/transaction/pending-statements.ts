@@ -11,7 +11,7 @@ import { isCloudflareWorker } from '../../../../base/platform/runtime.ts';
 import type { World } from '../../../../base/world.ts';
 import { isSimulation } from '../../scheduling/async-context.ts';
 import { sleep } from '../../scheduling/sleep.ts';
-import { createStaleToken, type Holder } from './holder.ts';
+import { createStaleToken, type Holder } from './fenced-holder.ts';
 import type { MaybeAsync } from './maybe-async.ts';
 
 const POLL_INTERVAL_MS = 250;

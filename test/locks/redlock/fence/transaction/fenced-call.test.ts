@@ -3,8 +3,8 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Engine } from '../../../../../src/index.ts';
+import { Lock } from '../../../../../src/locks/redlock/api/lock.ts';
 import { TransactionFence } from '../../../../../src/locks/redlock/fence/transaction/transaction-fence.ts';
-import { Lock } from '../../../../../src/locks/redlock/lock.ts';
 import { Redlock as DropIn } from '../../../../../src/node-redlock.ts';
 import {
   type FencedCallback,

@@ -1,0 +1,96 @@
+/** Validates the arguments of a lock call, and chooses the kind of lock from them. */
+import { slotOf } from '../../../client/hash-slot.ts';
+import type { TransferTicket } from '../hold/ticket.ts';
+import { AdoptedKind } from '../kind/adopted.ts';
+import { ExclusiveKind } from '../kind/exclusive.ts';
+import { FairKind } from '../kind/fair.ts';
+import type { LockKind } from '../kind/lock-kind.ts';
+import { MultiResourceKind } from '../kind/multi-resource.ts';
+import { ReaderAllowance, ReadLockKind } from '../kind/read-lock.ts';
+import { Permits } from '../kind/semaphore/permits.ts';
+import { SemaphoreKind } from '../kind/semaphore/semaphore.ts';
+import { SharedStates } from '../kind/shared-state.ts';
+import { keysOf, permitKeysOf, type ResourceKeys } from '../message/key.ts';
+import { type LockOptions, normalizeResources, resolveLockOptions } from '../option.ts';
+import { type AsyncContext, captureContext } from '../scheduling/async-context.ts';
+import type { QuorumContext } from '../voting/quorum-context.ts';
+import type { Caller, CallerParams } from '../wait/caller.ts';
+import type { Turn } from '../wait/local-queue.ts';
+import { mutexQueueOf } from '../wait/queue-entry.ts';
+
+export interface LockRequest extends CallerParams {
+  /** The context of the call, in which the lock's listeners and background work run. */
+  readonly asyncContext: AsyncContext;
+  /** Whether a taken lock is not an error, as for `tryAcquire`. */
+  readonly isTry?: boolean;
+  /** Set for a call that has waited in a burst: when it was made, on the monotonic clock. */
+  readonly calledAtMs?: number;
+  /** Set for a caller that adopts a transferred lock. */
+  readonly transferTicket?: TransferTicket;
+  /** Set for a caller of tidelock/node-redlock, which waits and retries in its own way. */
+  readonly retryPolicy?: { createKind(caller: Caller, turn: Turn | undefined): LockKind };
+}
+
+/** @throws RangeError, TypeError for invalid arguments; the signal's reason if it has aborted */
+export function parseRequest(
+  { settings, cancellations, hasCluster }: QuorumContext,
+  given: string | readonly string[],
+  options: LockOptions,
+): LockRequest {
+  const resources = normalizeResources(given);
+  cancellations.throwIfClosed(resources);
+  const terms = resolveLockOptions(settings, options);
+  const { permits } = terms;
+  if (permits > 0 && resources.length > 1)
+    throw new RangeError(`a semaphore (permits) needs exactly one resource, got ${resources.length}`);
+  const first = resources[0] ?? '';
+  const keys =
+    permits > 0
+      ? [permitKeysOf(settings.prefix, first, 0)]
+      : resources.length === 1
+        ? [keysOf(settings.prefix, first)]
+        : resources.map((resource) => keysOf(settings.prefix, resource));
+  if (hasCluster) assertOneSlot(keys);
+  terms.signal?.throwIfAborted();
+  return { resources, keys, options: terms, asyncContext: captureContext() };
+}
+
+/** Whether the request is for an ordinary mutex on one resource. */
+export function isPlainMutex({ options, keys }: LockRequest): boolean {
+  return !options.shared && options.permits === 0 && !options.fair && keys.length === 1;
+}
+
+/** Creates the LockKind of each call, and owns the state that concurrent calls share. */
+export class LockKinds {
+  readonly #permits = new SharedStates((caller) => new Permits(caller));
+  readonly #readerAllowances = new SharedStates(() => new ReaderAllowance());
+
+  /** @param turn the turn that the fast path has taken, which only a plain mutex can have */
+  create(
+    caller: Caller,
+    { keys, options, retryPolicy, transferTicket }: LockRequest,
+    turn: Turn | undefined,
+  ): LockKind {
+    const waits = options.waitMs > 0;
+    if (transferTicket !== undefined) return new AdoptedKind(caller, transferTicket);
+    if (retryPolicy !== undefined) return retryPolicy.createKind(caller, turn);
+    if (options.permits > 0) return new SemaphoreKind(caller, this.#permits);
+    if (options.shared) return new ReadLockKind(caller, this.#readerAllowances);
+    if (options.fair) return new FairKind(caller);
+    if (keys.length > 1 && waits) return new MultiResourceKind(caller);
+    // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
+    const usesQueue = waits && !caller.context.settings.waitForDisk;
+    return new ExclusiveKind(caller, { queue: usesQueue ? mutexQueueOf(caller) : undefined, turn });
+  }
+}
+
+/** @throws RangeError if the resources are in different hash slots */
+function assertOneSlot(keys: readonly ResourceKeys[]): void {
+  const [first, ...others] = keys;
+  if (first === undefined) return;
+  const apart = others.find(({ lock }) => slotOf(lock) !== slotOf(first.lock));
+  if (apart === undefined) return;
+  throw new RangeError(
+    `${first.resource} and ${apart.resource} are in different hash slots of the cluster: give them the same {hash tag}`,
+  );
+}

@@ -1,0 +1,250 @@
+/**
+ * Wires up the parts of a Redlock, and offers its calls. Whether a caller holds a lock is decided in core/, which
+ * lua/locks/README.md lists in reading order.
+ */
+
+import type { Instance } from '../../../client/instance.ts';
+import type { Lock } from '../api/lock.ts';
+import { addCause, type LockCallback, runWhileHeld, startRenewal, withLockScope } from '../call/callback.ts';
+import { LockAcquirer } from '../call/lock-calls.ts';
+import { type LockRequest, parseRequest } from '../call/lock-request.ts';
+import type { Quorum } from '../core/quorum.ts';
+import { parseHandOver } from '../core/vote.ts';
+import { ignoreContention } from '../error.ts';
+import type { HeldLock } from '../hold/held-lock.ts';
+import type { Release } from '../hold/release.ts';
+import { parseTicket } from '../hold/ticket.ts';
+import { permitKeysOf, type ResourceKeys } from '../message/key.ts';
+import type { LockOptions, RedlockOptions } from '../option.ts';
+import { RunningWork } from '../shutdown/running-work.ts';
+import { type CloseOptions, Shutdown } from '../shutdown/shutdown.ts';
+import type { LockCounters } from '../telemetry/event-reporter.ts';
+import { type ApiProfile, resolveProfile } from '../voting/api-profile.ts';
+import { areClientsClosed, buildContext, type QuorumContext } from '../voting/quorum-context.ts';
+import { Recovery } from '../voting/recovery.ts';
+import type { Safeguards } from '../voting/safeguards.ts';
+import type { CampaignTerms, SharedServices } from '../wait/caller.ts';
+import { LocalQueue } from '../wait/local-queue.ts';
+import { Outage } from '../wait/outage.ts';
+import { passOn } from '../wait/pass-on.ts';
+import { waitOutPrecautions } from '../wait/precaution.ts';
+import { ReleaseFeed } from '../wait/release-feed.ts';
+import { UnreleasedLocks } from '../wait/unreleased-locks.ts';
+
+/** The result of `tryUsing` and `runOnce`: whether the callback ran, and if so, what it returned. */
+export type Outcome<T> = { readonly ran: true; readonly value: T } | { readonly ran: false };
+
+export class QuorumLocks {
+  readonly context: QuorumContext;
+  readonly work = new RunningWork();
+  readonly shutdown: Shutdown;
+  /** The runs of `runOnce` jobs whose callback is running, with or without its lock. */
+  readonly runningJobs = new Set<string>();
+  readonly #services: SharedServices;
+  readonly #acquirer: LockAcquirer;
+  /** Stored in a field, because the instances only hold this listener weakly. */
+  readonly #onClientClosed = () => {
+    const { cancellations } = this.context;
+    // Don't ask without need, because a lazy wrapper would open a new client during a shutdown.
+    if (cancellations.hasWaitingCalls && areClientsClosed(this.context)) cancellations.interrupt();
+  };
+
+  /** @param without safety measures to turn off, which only this package's tests do */
+  constructor(
+    instances: readonly Instance[],
+    options: RedlockOptions = {},
+    without: Partial<Safeguards> = {},
+    profile: Partial<ApiProfile> = {},
+  ) {
+    const context = buildContext(
+      instances,
+      options,
+      { profile: resolveProfile(profile), without },
+      {
+        onReconnect: (instance) => this.#onReconnect(instance),
+        onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
+        onEvictionEnabled: (instance) => this.#acquirer.registry.confirmAll(instance),
+        isInUse: () => this.#isInUse(),
+        onReachable: () => this.#services.outage.wakeAll(),
+      },
+    );
+    this.context = context;
+    for (const instance of instances) instance.onClosed?.(this.#onClientClosed);
+    this.#services = {
+      context,
+      recovery: new Recovery(context),
+      releaseFeed: new ReleaseFeed(context),
+      localQueue: new LocalQueue(),
+      outage: new Outage(context),
+      onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
+      unreleasedLocks: new UnreleasedLocks(),
+      cleanUps: new Set(),
+      graceEndsAtMs: Number.NEGATIVE_INFINITY,
+    };
+    this.shutdown = new Shutdown(this.#services, this.work);
+    this.#acquirer = new LockAcquirer(this.#services, this.work, this.shutdown);
+  }
+
+  get quorum(): Quorum {
+    return this.context.quorum;
+  }
+
+  get outage(): Outage {
+    return this.#services.outage;
+  }
+
+  get instances(): readonly string[] {
+    return this.context.batchers.map(({ instance }) => instance.name);
+  }
+
+  get counters(): LockCounters {
+    return this.context.reporter.counters(this.work.lockCount);
+  }
+
+  /** Returns the lock with this value, if this object holds it. */
+  findHeld(value: string): HeldLock | undefined {
+    return this.work.listLocks().find((held) => held.value === value);
+  }
+
+  /** @throws LockUnavailable if the lock isn't acquired in time */
+  acquire(resources: string | readonly string[], options: LockOptions = {}): Promise<Lock> {
+    return new Promise((resolve) =>
+      this.#acquirer.acquire(parseRequest(this.context, resources, options), resolve),
+    );
+  }
+
+  /** Like `acquire`, for arguments that have been validated. */
+  acquireValidated(request: LockRequest): Promise<Lock> {
+    return this.#acquirer.acquireValidated(request);
+  }
+
+  /** Makes one attempt. Resolves to undefined if someone else holds the lock. @throws LockUnavailable for an outage */
+  async tryAcquire(
+    resources: string | readonly string[],
+    options: LockOptions = {},
+  ): Promise<Lock | undefined> {
+    return this.acquireUnlessHeld(resources, options).catch(ignoreContention);
+  }
+
+  /** Never waits for a holder, but waits out a precaution (wait/precaution.ts). @throws LockUnavailable */
+  acquireUnlessHeld(resources: string | readonly string[], options: LockOptions): Promise<Lock> {
+    const request = { ...parseRequest(this.context, resources, { ...options, waitMs: 0 }), isTry: true };
+    return waitOutPrecautions(
+      this.context,
+      () => this.acquireValidated(request),
+      () => this.context.cancellations.forSignal(options.signal, request.resources),
+    );
+  }
+
+  /** Runs a callback under a lock, which is extended for as long as the callback takes. */
+  async using<T>(
+    resources: string | readonly string[],
+    options: LockOptions,
+    callback: LockCallback<T>,
+  ): Promise<T> {
+    return await this.#runWithLock(await this.acquire(resources, options), options, withLockScope(callback));
+  }
+
+  /** Like `using`, but skips the callback if someone else holds the lock. */
+  async tryUsing<T>(
+    resources: string | readonly string[],
+    options: LockOptions,
+    callback: LockCallback<T>,
+  ): Promise<Outcome<T>> {
+    const lock = await this.tryAcquire(resources, options);
+    return lock === undefined
+      ? { ran: false }
+      : { ran: true, value: await this.#runWithLock(lock, options, withLockScope(callback)) };
+  }
+
+  /** Like `using`, for a caller to which a taken lock is normal. */
+  async campaign<T>(
+    name: string,
+    options: LockOptions,
+    term: (lock: Lock) => Promise<T>,
+    campaignTerms: CampaignTerms,
+  ): Promise<T> {
+    const request = { ...parseRequest(this.context, name, options), isTry: true, ...campaignTerms };
+    return this.#runWithLock(await this.acquireValidated(request), options, term);
+  }
+
+  /** Takes over a transferred lock. @throws LockLost if it has expired, or has been adopted before */
+  async adopt(text: string, options: LockOptions = {}): Promise<Lock> {
+    const { settings } = this.context;
+    const ticket = parseTicket(text, settings.prefix);
+    const ttlMs = options.ttlMs ?? Math.min(ticket.ttlMs, settings.maxTtlMs);
+    const request = parseRequest(this.context, ticket.resources, { ...options, ttlMs });
+    const { prefix, resources, slot } = ticket;
+    this.shutdown.assertAdmitted(resources);
+    this.#acquirer.renewIdIfIdle();
+    const keys = slot === undefined ? request.keys : [permitKeysOf(prefix, resources[0]!, slot)];
+    return this.#acquirer.runGeneralPath({ ...request, keys, transferTicket: ticket });
+  }
+
+  /** Adopts a lock, and then runs a callback under it as `using` does. */
+  async usingAdopted<T>(text: string, options: LockOptions, callback: LockCallback<T>): Promise<T> {
+    return this.#runWithLock(
+      await this.adopt(text, { ...options, renew: false }),
+      { renew: false },
+      withLockScope(callback),
+    );
+  }
+
+  close(options: CloseOptions = {}): Promise<void> {
+    return this.shutdown.close(options);
+  }
+
+  /** Runs a callback under a lock, renews the lock meanwhile, and releases it afterwards. */
+  async #runWithLock<T>(lock: Lock, options: LockOptions, callback: (lock: Lock) => Promise<T>): Promise<T> {
+    const { renew } = this.context.settings;
+    const { held } = lock;
+    if (options.reentrant === true && !lock.isNested) this.#acquirer.reentrantLocks.add(lock, options);
+    const link = this.work.addCallback(held);
+    const stop = (options.renew ?? renew) && !lock.isNested ? undefined : startRenewal(held);
+    let outcome: { readonly result: T } | { readonly error: unknown };
+    try {
+      outcome = { result: await runWhileHeld(lock, () => (link.value.result = callback(lock))) };
+    } catch (error) {
+      outcome = { error };
+    }
+    stop?.();
+    const isUnconfirmed = held.state === 'held' && held.trustedMs < 1;
+    let release: Release | undefined;
+    try {
+      // Work may still be running under an abandoned lock, even after its callback: a nested `using` stops waiting for its own.
+      if (held.state !== 'abandoned') release = await (lock.isNested ? lock : held).release();
+    } finally {
+      this.work.removeCallback(link);
+    }
+    // The race explorer conceals a loss through `wasHeld`.
+    const takeover =
+      release?.wasHeld === false
+        ? (held.takeover ?? (isUnconfirmed ? held.lossRecord?.loss : undefined))
+        : undefined;
+    if ('error' in outcome) {
+      if (takeover !== undefined) addCause(outcome.error, takeover);
+      throw outcome.error;
+    }
+    if (takeover !== undefined) throw takeover;
+    return outcome.result;
+  }
+
+  #onReconnect(instance: number): void {
+    this.#acquirer.registry.onReconnect(instance);
+    this.#services.outage.wakeAll();
+    this.#services.recovery.onReconnect(instance);
+    this.context.overlapCheck?.onReconnect();
+  }
+
+  #isInUse(): boolean {
+    const { cancellations, sharedTimer } = this.context;
+    return this.work.lockCount > 0 || cancellations.hasWaitingCalls || sharedTimer.hasOperations;
+  }
+
+  /** Releases a lock that an instance has handed over to a caller that is no longer waiting. */
+  #releaseOrphanedGrant(keys: ResourceKeys, message: string, instance: number): void {
+    const value = parseHandOver(message)?.value;
+    if (value === undefined || this.#services.unreleasedLocks.mayContain(keys.lock, value)) return;
+    passOn(this.context.batchers[instance], { resources: [keys], value }, this.context.settings.ttlMs);
+  }
+}
