@@ -6,7 +6,7 @@ import { isError } from '../base/error.ts';
  * retries such a script, and may give up at a redirection between the two nodes.
  */
 export function isSlotMigrationError(error: unknown): boolean {
-  return isError(error) && /\bTRYAGAIN\b|redirections.*\b(ASK|MOVED)\b/.test(error.message);
+  return isError(error) && /\bTRYAGAIN\b|redirections.{0,200}\b(ASK|MOVED)\b/.test(error.message);
 }
 
 /** Whether a replica has refused a write, or the WAITAOF that follows one. After a failover, that can be the former master. */
@@ -21,7 +21,9 @@ export function isCrossSlotError(error: unknown): boolean {
 
 /** Whether the server has rejected a call because of a key's type or permissions, so that calls for other keys may work. */
 export function isKeyError({ message }: Error): boolean {
-  return /\bWRONGTYPE\b|\bNOPERM\b.* to access .*\bkeys?\b/.test(message);
+  const [refusal = ''] = /\bNOPERM\b.*/.exec(message) ?? [];
+  const [, refused = ''] = / to access (.*)/.exec(refusal) ?? [];
+  return /\bWRONGTYPE\b/.test(message) || /\bkeys?\b/.test(refused);
 }
 
 /** Whether the server has closed an established connection. node-redis's error for an orderly close has no code. */

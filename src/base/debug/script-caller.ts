@@ -4,6 +4,7 @@
  * keys and arguments. The result is only shown to the user, and is left out when it is ambiguous.
  */
 import { fromBuffer, fromText } from '../bytes.ts';
+import { parseStackLine } from './stack-line.ts';
 
 export interface ScriptCaller {
   /** The innermost line outside packages, as `path:line`. */
@@ -22,8 +23,6 @@ const MAX_RECORDED_CALLS = 1000;
 const MAX_STACK_FRAMES = 50;
 /** Shared by all copies of this package in a realm. */
 const RECORDED_CALLS_KEY = Symbol.for('tidelock.script-callers');
-const STACK_FRAME_PATTERN =
-  /^\s*at (?:async )?(?:.*? \()?(?:file:\/\/)?((?:[A-Za-z]:)?[\\/].*?)(?:\?[^:]*)?:(\d+):\d+\)?$/;
 
 interface TestRunnerGlobals {
   [RECORDED_CALLS_KEY]?: RecordedCall[];
@@ -85,8 +84,8 @@ function currentCaller(): ScriptCaller {
   const { stack = '' } = new Error();
   Error.stackTraceLimit = stackTraceLimit;
   const frames = stack.split('\n').flatMap((text) => {
-    const [, path, line] = STACK_FRAME_PATTERN.exec(text) ?? [];
-    return path === undefined ? [] : [`${path}:${line}`];
+    const frame = parseStackLine(text);
+    return frame === undefined ? [] : [`${frame.location.replace(/^file:\/\//, '')}:${frame.line}`];
   });
   // The first frame is this function, so it shows where tidelock is, even if it is linked instead of installed.
   const own = /^.*[\\/](?:dist|src)[\\/]/.exec(frames[0] ?? '')?.[0] ?? '\0';

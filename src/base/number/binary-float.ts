@@ -29,8 +29,8 @@ export const LONG_DOUBLE_FORMAT: FloatFormat = { mantissaBits: 64, minExponent: 
  */
 const MAX_EXPONENT = 40_000;
 
-const DECIMAL_PATTERN = /^([+-]?)(\d*)\.?(\d*)(?:e([+-]?\d+))?$/i;
-const HEX_PATTERN = /^([+-]?)0x([0-9a-f]*)\.?([0-9a-f]*)(?:p([+-]?\d+))?$/i;
+const DECIMAL_PATTERN = /^([+-]?)(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i;
+const HEX_PATTERN = /^([+-]?)0x([0-9a-f]*)(?:\.([0-9a-f]*))?(?:p([+-]?\d+))?$/i;
 
 /**
  * Parses a decimal or hexadecimal float. Returns undefined for invalid syntax, overflow, or a nonzero value that

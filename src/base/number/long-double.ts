@@ -62,7 +62,7 @@ export function formatLongDouble(value: BinaryFloat): ByteString {
   const half = 1n << (shift - 1n);
   if (rest > half || (rest === half && (quotient & 1n) === 1n)) quotient += 1n;
   const digits = quotient.toString().padStart(PRINTED_DECIMAL_PLACES + 1, '0');
-  const fraction = digits.slice(-PRINTED_DECIMAL_PLACES).replace(/0+$/, '');
+  const fraction = digits.slice(-PRINTED_DECIMAL_PLACES).replace(/(?<!0)0+$/, '');
   const whole = digits.slice(0, -PRINTED_DECIMAL_PLACES);
   return withSign(value.negative, fraction === '' ? whole : `${whole}.${fraction}`);
 }

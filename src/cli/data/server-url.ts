@@ -67,7 +67,7 @@ function throwMalformedUrl(text: string): never {
 }
 
 function stripCredentials(text: string): string {
-  return text.replace(/\/\/.*@/s, '//').replace(/[?#].*$/s, '');
+  return text.replace(/\/\/.*/s, (rest) => rest.replace(/^.*@/s, '//')).replace(/[?#].*/s, '');
 }
 
 /** Returns the server's host. A Unix socket is on `localhost`. */

@@ -5,7 +5,7 @@ import { tryOrUndefined } from '../../base/error.ts';
 import { listAncestors } from '../../base/file/ancestors.ts';
 import { decodeText } from '../../base/file/decode.ts';
 
-const STRING_OR_COMMENT_PATTERN = /("(?:[^"\\]|\\.)*")|\/\/.*|\/\*[\s\S]*?\*\//g;
+const STRING_OR_COMMENT_PATTERN = /("(?:[^"\\]|\\.)*"?)|\/\/.*|\/\*[\s\S]*?(?:\*\/|$)/g;
 
 interface TurboConfig {
   /** Only set in the configuration of a package, which has no global options. */

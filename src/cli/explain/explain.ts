@@ -97,8 +97,9 @@ async function readMentions(
   }
   if (mentions.length > 0) return mentions;
   // In a log, 40 hexadecimal digits are more often a Git commit, so they only count on a line of their own.
-  const sha1s =
-    head.match(isFile ? /(?<=^[ \t]*(?:f_)?)[\da-f]{40}(?=[ \t]*$)/gim : /(?<![\da-f])[\da-f]{40}\b/gi) ?? [];
+  const sha1s = (
+    head.match(isFile ? /^[ \t]*(?:f_)?[\da-f]{40}(?=[ \t]*$)/gim : /(?<![\da-f])[\da-f]{40}\b/gi) ?? []
+  ).map((match) => match.slice(-40));
   if (sha1s.length > 0) return [...new Set(sha1s)].map((sha1) => ({ sha1: sha1.toLowerCase(), count: 1 }));
   throw new Error(
     (isFile ? undefined : describeMissingLog(args)) ??

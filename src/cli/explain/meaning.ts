@@ -12,7 +12,7 @@ const MEANINGS: readonly (readonly [message: RegExp, code: RegExp, advice: strin
     `An argument of this command is nil, false or a table. ${NIL_SOURCES}`,
   ],
   [
-    /attempt to perform arithmetic on .*string/,
+    /attempt to perform arithmetic on .{0,200}string/,
     /[-+*/%^]/,
     'A string here is not a number. ioredis sends null and undefined as an empty string.',
   ],
@@ -39,7 +39,7 @@ const MEANINGS: readonly (readonly [message: RegExp, code: RegExp, advice: strin
     "The function doesn't exist. Redis runs Lua 5.1, and a local function must be defined above its first use.",
   ],
   [
-    /too many results to unpack|stack overflow \(.*unpack/,
+    /too many results to unpack|stack overflow \(.{0,200}unpack/,
     /unpack/,
     'unpack() fails with about 8,000 elements or more, so a collection has grown. Process it in batches.',
   ],
@@ -49,7 +49,7 @@ const MEANINGS: readonly (readonly [message: RegExp, code: RegExp, advice: strin
     `A value here is missing or has the wrong type. ${NIL_SOURCES}`,
   ],
   [
-    /Expected .* but found/,
+    /Expected .{0,200} but found/,
     /decode/,
     'cjson.decode got something that is not JSON, such as an empty string.',
   ],

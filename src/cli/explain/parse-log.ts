@@ -203,9 +203,9 @@ function describeCommandObject({ name, args }: { name?: unknown; args?: unknown 
 /** Returns the duration of the slow log entry whose command starts at `at`. */
 function parseDurationMs(text: string, at: number): number | undefined {
   const before = text.slice(Math.max(0, at - MAX_ENTRY_HEAD_LENGTH), at);
-  const record = before.slice(before.search(/[^{\n]*$/));
+  const record = before.slice(before.search(/(?<![^{\n])[^{\n]*$/));
   const [, micros] =
-    DURATION_BEFORE_COMMAND_PATTERN.exec(before.replace(/\d+\) |\(integer\)/g, '')) ??
+    DURATION_BEFORE_COMMAND_PATTERN.exec(before.replace(/(?<!\d)\d+\) |\(integer\)/g, '')) ??
     NAMED_DURATION_PATTERN.exec(record) ??
     [];
   return micros === undefined ? undefined : Number(micros) / 1000;

@@ -30,7 +30,7 @@ export function findLogs(args: readonly string[]): readonly string[] | undefined
 /** For arguments that make no sense as a message: names the log that is missing, if they seem to be paths. */
 export function describeMissingLog(args: readonly string[]): string | undefined {
   const arePaths =
-    args.some((arg) => statOf(arg) !== undefined) || args.every((arg) => /^\S*[./\\]\S+$/.test(arg));
+    args.some((arg) => statOf(arg) !== undefined) || args.every((arg) => /^[^\s./\\]*[./\\]\S+$/.test(arg));
   const missing = arePaths ? args.find((arg) => !isLog(arg)) : undefined;
   if (missing === undefined) return undefined;
   return `cannot read the log ${missing}: ${statOf(missing) ? 'it is a directory, so pass the files in it' : 'no such file or directory'}`;

@@ -21,7 +21,7 @@ const MASTER_CHECK_INTERVAL_MS = 1_000;
 
 /** Returns undefined for any other kind of URL. @throws Error if the URL is malformed */
 export function parseSentinelUrl(text: string): SentinelGroup | undefined {
-  const [, scheme, credentials = '', place = ''] = /^(rediss?)\+sentinel:\/\/(.*@)?(.*)$/is.exec(text) ?? [];
+  const [, scheme, credentials = '', place = ''] = /^(rediss?)\+sentinel:\/\/(.*@)?(.*)/is.exec(text) ?? [];
   if (scheme === undefined) return undefined;
   const [, hosts, name, db = ''] = /^([^/,]+(?:,[^/,]+)*)\/([^/?#]+)(\/\d*)?$/.exec(place) ?? [];
   if (hosts === undefined || name === undefined)

@@ -2,7 +2,7 @@
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { splitArguments } from '../../base/split-arguments.ts';
 
-const MONITOR_LINE_PATTERN = /^\S+ \[\d+ (.*?)\] (".*)$/;
+const MONITOR_LINE_PATTERN = /^\S+ \[\d+ (.*?)\] (".*)/s;
 const SCRIPT_COMMAND_PATTERN = /^"(?:eval|fcall|script"|function")/i;
 
 export interface MonitorLine {
@@ -46,7 +46,7 @@ function splitRawArguments(line: string): readonly ByteString[] {
  * is an escaped line break.
  */
 const LUA_TOKEN_PATTERN =
-  /(?:--)?\[(=*)\[.*?\]\1\]|--(?:(?!\\[nr]).)*|(["'])(?:\\.|(?!\2)[^\\])*\2|\\(?:[nrtab]|x[\da-f]{2})/g;
+  /(?:--)?\[(=*)\[(?:(?!\]\1\]).)*(?:\]\1\])?|--(?:(?!\\[nr]).)*|(["'])(?:\\.|(?!\2)[^\\])*\2?|\\(?:[nrtab]|x[\da-f]{2})/gs;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 
 function unescapeArgument(part: string): string {

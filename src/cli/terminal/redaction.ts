@@ -6,9 +6,9 @@
 const REDACTED = '***';
 
 /** Options whose value is a password, including misspelt ones. */
-const PASSWORD_OPTION_PATTERN = /^(-a|--?[\w-]*(?:pas|pw|auth|secret|token)[\w-]*)(?:=(.*))?$/is;
+const PASSWORD_OPTION_PATTERN = /^(-a|-(?=[\w-]*(?:pas|pw|auth|secret|token))[\w-]*)(?:=(.*))?$/is;
 /** Matches the credentials in a URL: everything between `://` and the last `@`. */
-const URL_CREDENTIALS_PATTERN = /:\/\/(\S*)@/;
+const URL_CREDENTIALS_PATTERN = /(?<!\S)(?:(?!:\/\/)\S)*:\/\/(\S*)@/;
 /**
  * Passwords shorter than this are only redacted where they form a whole word. Redacting them inside other words would
  * let a reader guess them from the missing letters.
@@ -39,7 +39,7 @@ export function tryDecodeUri(text: string): string {
 
 /** Replaces the given passwords, and the credentials in any URL, with `***`. */
 export function withoutSecrets(text: string, secrets: readonly string[]): string {
-  let shown = text.replace(/(:\/\/)(?!\[)\S*@/g, `$1${REDACTED}@`);
+  let shown = text.replace(/:\/\/(?!\[)\S*/g, (rest) => rest.replace(/^.*@/, `://${REDACTED}@`));
   for (const secret of secrets)
     if (secret.length >= MIN_SUBSTRING_SECRET_LENGTH) shown = shown.replaceAll(secret, REDACTED);
     else shown = shown.replace(new RegExp(`(?<!\\w)${escapeRegExp(secret)}(?!\\w)`, 'g'), REDACTED);

@@ -59,7 +59,7 @@ export function quoteForWindows(argument: string): string {
 function quotePart(part: string): string {
   if (/^[\w@+:./\\-]*$/.test(part)) return part;
   const inner = part.replace(
-    /(\\*)("|$)/g,
+    /(?<!\\)(\\*)("|$)/g,
     (_, slashes: string, quote: string) => slashes + slashes + quote + quote,
   );
   return `"${inner}"`;

@@ -168,7 +168,7 @@ export function parseLockValue(stored: string): {
   readonly value: string;
   readonly token: number | undefined;
 } {
-  const [, value, token] = /^(.+@.*)\|(\d+)$/.exec(stored) ?? [];
+  const [, value, token] = /^(.[^@]*@.*)\|(\d+)$/.exec(stored) ?? [];
   return value === undefined ? { value: stored, token: undefined } : { value, token: Number(token) };
 }
 

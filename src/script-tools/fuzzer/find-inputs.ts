@@ -134,7 +134,7 @@ export class InputFinder {
     const positions = new Map(call.keys.slice(0, MAX_KEY_SITES / 2).map((key, i) => [key, `KEYS[${i + 1}]`]));
     const keyBySite = new Map<string, ByteString>();
     for (const key of this.#usedKeys) {
-      const word = /[a-z]{3,}$/i.exec(key.slice(-40))?.[0] ?? '';
+      const word = /(?<![a-z])[a-z]{3,}$/i.exec(key.slice(-40))?.[0] ?? '';
       const site =
         positions.get(key) ?? `line ${firstLines.get(key)} ${call.source.includes(word) ? word : ''}`;
       const known = keyBySite.get(site);

@@ -400,7 +400,7 @@ const siteIdOf = (call: ReplayableCall, site: string): string => `${site} ${scri
 /** Removes the script's SHA1 and line numbers from an error reply, because reports show the file and line instead. */
 function describeFailure(reply: Reply): string {
   const text = reply instanceof ErrorReply ? toText(bytes(reply.text)) : '';
-  return text.replace(/^ERR (?:user_\w+:\d+: )?| script: \w+, on @.*$/g, '');
+  return text.replace(/^ERR (?:user_\w+:\d+: )?| script: \w+, on @.*/g, '');
 }
 
 const hasEnded = ({ outcome: { kind } }: Run): boolean => kind === 'returned' || kind === 'raised';

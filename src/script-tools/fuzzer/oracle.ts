@@ -175,7 +175,7 @@ export function stringsIn(reply: Reply): readonly string[] {
   if (typeof reply === 'object' && reply !== null && 'kind' in reply && reply.kind === 'double')
     return [
       String(reply.value).replace('Infinity', 'inf'),
-      reply.value.toPrecision(17).replace(/\.?0+e/, 'e'),
+      reply.value.toPrecision(17).replace(/\.?0{1,16}e/, 'e'),
     ];
   return elementsIn(reply)?.flatMap(stringsIn) ?? [];
 }

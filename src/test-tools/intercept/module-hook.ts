@@ -34,7 +34,7 @@ function findModule<Router>(
     for (const module of modules) {
       if (!path.endsWith(module.file) || path.at(-module.file.length - 1) !== '/') continue;
       const directory = path.slice(0, -module.file.length - 1);
-      const name = /(?:@[^/]+\/)?[^/]+$/.exec(directory)?.[0] ?? '';
+      const name = /(?<![^/])(?:@[^/]+\/)?[^/]+$/.exec(directory)?.[0] ?? '';
       if (packages.some((each) => name.startsWith(each) || name.endsWith(`/${each}`))) return module;
     }
   return undefined;

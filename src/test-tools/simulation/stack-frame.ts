@@ -1,8 +1,7 @@
 /** Parses stack traces, so that reports can point at the user's code. */
 import { fileURLToPath } from 'node:url';
+import { parseStackLine } from '../../base/debug/stack-line.ts';
 
-export const STACK_FRAME_PATTERN =
-  /^\s*at (?:async )?(?:.*? \()?((?:file:\/\/|[A-Za-z]:)?[\\/].*?)(\?[^:]*)?:(\d+):(\d+)\)?$/;
 /** The directory with tidelock's own code. A CommonJS bundle has no `import.meta.url`. */
 const TIDELOCK_DIRECTORY = /^.*[\\/](?:src(?=[\\/]test-tools[\\/]simulation[\\/])|dist)[\\/]/.exec(
   toPath(import.meta.url ?? ''),
@@ -24,12 +23,13 @@ export interface Frame {
 /** The frames of a stack, innermost first, without those of Node and tidelock. */
 export function parseFrames(stack: string): readonly Frame[] {
   return stack.split('\n').flatMap((text) => {
-    const [, path, query, line, column] = STACK_FRAME_PATTERN.exec(text) ?? [];
-    if (path === undefined) return [];
-    const file = toPath(path);
+    const frame = parseStackLine(text);
+    if (frame === undefined) return [];
+    const { location, query, line, column } = frame;
+    const file = toPath(location);
     return TIDELOCK_DIRECTORY !== undefined && file.startsWith(TIDELOCK_DIRECTORY)
       ? []
-      : [{ file, line: Number(line), column: Number(column), isLoadedCopy: query === LOADED_COPY_SUFFIX }];
+      : [{ file, line, column, isLoadedCopy: query === LOADED_COPY_SUFFIX }];
   });
 }
 

@@ -14,7 +14,7 @@ type SyncFunction = (...args: readonly unknown[]) => unknown;
 type ReadFunction = (path: string, ...rest: readonly unknown[]) => unknown;
 
 /** Matches the package.json of any installed package. */
-const PACKAGE_JSON_PATTERN = /[\\/]node_modules[\\/].*[\\/]package\.json$/;
+const PACKAGE_JSON_PATTERN = /^(?=.*[\\/]node_modules[\\/].*[\\/]).*[\\/]package\.json$/;
 
 /** The supported read functions, in their synchronous form. The callback and promise forms are derived from these. */
 const SYNC_READ_FUNCTIONS: Readonly<Record<string, ReadFunction>> = {

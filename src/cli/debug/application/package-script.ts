@@ -28,4 +28,5 @@ export function createPackageScriptMatcher(name: string, root: string): (text: s
 }
 
 /** Splits a text into its non-blank lines, because packages may strip blank lines before sending a script. */
-const nonBlankLines = (text: string): IndexedLines => indexLines(text.replace(/^\s*\n/gm, ''));
+const nonBlankLines = (text: string): IndexedLines =>
+  indexLines(text.replace(/^\s+/gm, (blanks) => blanks.slice(blanks.lastIndexOf('\n') + 1)));

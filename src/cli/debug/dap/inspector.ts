@@ -17,7 +17,7 @@ import type { RequestArguments } from './request.ts';
 /** Longer values are truncated for display. The user can still expand a table to see its contents. */
 const MAX_VALUE_LENGTH = 500;
 /** In the debug console, a line that starts with `redis ` is a Redis command rather than Lua. */
-const REDIS_COMMAND_PATTERN = /^redis\s+(.+)$/is;
+const REDIS_COMMAND_PATTERN = /^redis\s+(\S.*)$/is;
 
 /** A scope or a table, which the user can expand in the editor. */
 interface VariableContainer {

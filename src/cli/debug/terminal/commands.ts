@@ -235,7 +235,7 @@ function printExpression({ script, view }: Session, text: string): void {
   if (variables.length === 0) view.print('no variables here');
 }
 
-const BREAKPOINT_PATTERN = /^(-)?(?:(\S+):)?(\d+)(?:\s+if\s+(.+))?$/s;
+const BREAKPOINT_PATTERN = /^(-)?(?:(\S+):)?(\d+)(?:\s+if\s+(\S.*))?$/s;
 
 function changeBreakpoints(session: Session, text: string): void {
   const { view, breakpoints } = session;
@@ -292,7 +292,7 @@ function changePendingBreakpoint(
 
 function watch({ script, view }: Session, text: string): void {
   const { navigator } = script;
-  const key = /^key\s+(.+)$/s.exec(text)?.[1];
+  const key = /^key\s+(\S.*)$/s.exec(text)?.[1];
   const problem = key === undefined && text !== '' ? script.validateExpression(fromText(text)) : undefined;
   if (problem !== undefined) view.error(`cannot watch this expression: ${problem}`);
   else if (key !== undefined) navigator.watches.addKey(splitArguments(fromText(key))?.[0] ?? fromText(key));

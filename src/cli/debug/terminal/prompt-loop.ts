@@ -115,7 +115,7 @@ export class PromptSession implements Session, KeyHandler {
 
   async #handleLine(line: string): Promise<void> {
     const text = line === '' ? this.#lastStepCommand : line;
-    const [, name = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(text) ?? [];
+    const [, name = '', rest = ''] = /^(\S*)\s*(.*)/s.exec(text) ?? [];
     if (name === '') return;
     const command = findCommand(name);
     if (command === undefined) {
@@ -128,7 +128,7 @@ export class PromptSession implements Session, KeyHandler {
 
   /** Completes the first word as a command name, and later words as variable names. */
   complete(line: string): [string[], string] {
-    const arg = /\S*$/.exec(line)?.[0] ?? '';
+    const arg = /(?<!\S)\S*$/.exec(line)?.[0] ?? '';
     const names =
       arg === line
         ? COMMANDS.map((command) => command.names[0] as string)

@@ -194,7 +194,7 @@ function shortenMiddle(text: string, width: number): string {
  * Matches consecutive lines that start with `${…}`. Such a line may also contain the template literal's opening
  * backtick.
  */
-const FRAGMENT_LINES_PATTERN = /(?:^(?:[^`\n]*`)?[ \t]*\$\{.*\n)+/gm;
+const FRAGMENT_LINES_PATTERN = /(?:^(?:[^`\n\r\u2028\u2029]*`)?[ \t]*\$\{.*\n)+/gm;
 
 /**
  * Finds the source lines that interpolate a fragment and are adjacent to the `known` lines of a script. The script

@@ -153,7 +153,7 @@ export function pointReply({ compat }: Context, { longitude, latitude }: Point):
 }
 
 function degreesReply(degrees: number): Reply {
-  const digits = formatFixed(degrees, 17).replace(/\.?0+$/, '');
+  const digits = formatFixed(degrees, 17).replace(/\.?0{1,17}$/, '');
   return new Double(degrees, bytes(digits === '-0' ? '0' : digits));
 }
 

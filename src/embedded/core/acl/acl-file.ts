@@ -30,7 +30,7 @@ export function parseUsers(
   const found = new Map<ByteString, User>();
   const problems: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {
-    const args = line.replace(/^[ \t\r]+|[ \t\r]+$/g, '').split(' ');
+    const args = line.replace(/^[ \t\r]+|(?<![ \t\r])[ \t\r]+$/g, '').split(' ');
     if (args.length === 1 && args[0] === '') continue;
     if (users.default.settings.compat.allowsAclComments && args[0]?.startsWith('#')) continue;
     const location = `${file}:${index + 1}`;
@@ -58,7 +58,7 @@ export function applyRules(user: User, args: readonly string[], location: string
   let hasSyntaxError = false;
   for (const rule of rules) {
     try {
-      user.applyRules([rule.replace(/^[\t\r]+|[\t\r]+$/g, '')]);
+      user.applyRules([rule.replace(/^[\t\r]+|(?<![\t\r])[\t\r]+$/g, '')]);
     } catch (error) {
       if (!(error instanceof AclRuleError)) throw error;
       const isUnknown = error.message === MESSAGE_BY_REASON.unknown;

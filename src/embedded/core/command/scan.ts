@@ -50,7 +50,7 @@ export function cursorArg(text: ByteString, { rejectsInvalidCursors }: Differenc
 function parseCursor(text: string): number {
   if (!/^[+-]?[0-9]+$/.test(text)) throw INVALID_CURSOR;
   const negative = text.startsWith('-');
-  const magnitude = BigInt(/[0-9]+$/.exec(text)?.[0] ?? 0);
+  const magnitude = BigInt(text.replace(/^[+-]/, ''));
   if (magnitude > MAX_CURSOR) throw INVALID_CURSOR;
   return Number(negative && magnitude > 0n ? MAX_CURSOR + 1n - magnitude : magnitude);
 }

@@ -353,6 +353,6 @@ export class AofWriter {
 /** Formats an error as C's strerror would, such as `No space left on device`. */
 function formatStrerror(error: Error): string {
   const { code } = error as NodeJS.ErrnoException;
-  const text = /^[A-Z0-9]+: (.*?)(, \w+.*)?$/.exec(error.message)?.[1] ?? error.message;
+  const text = /^[A-Z0-9]+: (.*?)(?:, \w|$)/.exec(error.message)?.[1] ?? error.message;
   return STRERROR_BY_CODE[code ?? ''] ?? `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }

@@ -35,7 +35,7 @@ async function createDirectory(path: string): Promise<void> {
 async function describeDirectoryError(path: string, error: unknown): Promise<string> {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code === undefined || code === 'ENOTDIR') return 'used as a directory: a file is in the way';
-  const reason = message.replace(/^\w+: |, \w+ '.*$/g, '');
+  const reason = message.replace(/^\w+: |, \w+ '.*/gs, '');
   if (!existsSync(path)) return `created: ${reason}`;
   const [owner, user] = [(await stat(path)).uid, process.getuid?.()];
   const isForeign = user !== undefined && owner !== user;

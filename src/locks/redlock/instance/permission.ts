@@ -1,7 +1,8 @@
 /** Adds the missing permission to an ACL error. Redis 7.0 and earlier don't name the command or the key. */
 import type { Script } from '../../../client/instance.ts';
 
-const UNNAMED_COMMAND = /can't run this command or subcommand.*?(\w{40}).*?user_script:(\d+)\.?\s*$/;
+const UNNAMED_COMMAND =
+  /can't run this command or subcommand.{0,100}?(\w{40}).{0,100}?user_script:(\d+)\.?\s*$/;
 const UNNAMED_KEY = /access (one|at least one) of the keys/;
 const ADVICE = ' (the Redis user needs';
 

@@ -64,7 +64,7 @@ export function createValuePattern(): RegExp {
 
 /** Returns the number in one of this client's values. A later attempt has a larger one. */
 export function sequenceNumberOf(value: string): number {
-  return Number(/(\d+)[~@]/.exec(value)?.[1]);
+  return Number(/(?<!\d)(\d+)[~@]/.exec(value)?.[1]);
 }
 
 const SINGLE_SERVER_VALUE_PATTERN = new RegExp(String.raw`^r?[0-9a-f]{${2 * CLIENT_ID_BYTES}}-p?0\d+[~@]`);

@@ -59,7 +59,7 @@ function differenceInFormat(at: number, [format, ...values]: readonly Value[]): 
   const specifiers =
     String(format?.constant ?? '')
       .replaceAll('%%', '')
-      .match(/%[^a-z]*[a-z]/gi) ?? [];
+      .match(/%[^a-z%]*[a-z]/gi) ?? [];
   const truncates = specifiers.some(
     (each, i) => /[dixXoc]$/.test(each) && values[i]?.fractionLikelihood !== undefined,
   );

@@ -33,10 +33,10 @@ export function checkSyntax(
     const { 1: line = '1', 2: message = failure.message } =
       /^[^:]*:(\d+): (.*)$/s.exec(failure.message) ?? [];
     const isSame = parseErrorAt !== undefined && lineIndex.positionOf(parseErrorAt).line === Number(line);
-    const name = / near '(.*)'$/s.exec(message)?.[1];
+    const [, cause, name] = /^((?:(?! near ').)*) near '(.*)'$/s.exec(message) ?? [];
     const at = isSame ? parseErrorAt : lineIndex.firstNonBlankOffset(Number(line));
     const odd = isSame ? describeUnprintableCharacter(body.slice(parseErrorAt - offset)) : undefined;
-    const text = odd === undefined ? message : message.replace(/ near '.*'$/s, () => ` near ${odd}`);
+    const text = odd === undefined || cause === undefined ? message : `${cause} near ${odd}`;
     const hint = isSame ? findSyntaxHint(body, tokens, parseErrorAt - offset) : undefined;
     report('syntax', at, hint === undefined ? text : `${text}; ${hint}`, { name, isFatal: true });
     return false;

@@ -11,7 +11,10 @@ export function checkUndeclaredKeys(keys: readonly CallArgument[], report: Repor
   for (const key of keys) {
     if ((key.value.sourceBits & (SOURCE.unknown | SOURCE.keys)) !== 0) continue;
     report('undeclared-key', key.at, `${describeKey(key)}, so on a cluster it may belong to another node`, {
-      cause: key.text === undefined ? describeKey(key) : key.text.replace(/[^:]*$/, '') || key.text,
+      cause:
+        key.text === undefined
+          ? describeKey(key)
+          : key.text.slice(0, key.text.lastIndexOf(':') + 1) || key.text,
     });
   }
 }

@@ -32,7 +32,7 @@ export class EditorAssistant {
       const before = request.args.slice(0, request.activeIndex).map((each) => each.text);
       return { from: at - written.length + 1, names: completionsAfter(before).map(toCompletion) };
     }
-    const [name = ''] = /\w*$/.exec(text.slice(0, at)) ?? [];
+    const [name = ''] = /(?<!\w)\w*$/.exec(text.slice(0, at)) ?? [];
     const names = nameCompletions(text.slice(0, at), this.#sandboxes.scriptGlobals);
     return { from: at - name.length, names: names.map((each) => ({ name: each.name })) };
   }

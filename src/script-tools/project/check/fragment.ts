@@ -46,7 +46,7 @@ const NON_LUA_CHARACTER = /^[@$]/;
 const MIN_UNDECLARED_FOR_FRAGMENT = 3;
 
 /** A comment in the application's source: a block that starts a line, or the rest of a line after `//` or `# `. */
-const SOURCE_COMMENT_PATTERN = /^[ \t]*\/\*[\s\S]*?\*\/|(?<!\S)(?:\/\/|# ).*/gm;
+const SOURCE_COMMENT_PATTERN = /^[ \t]*\/\*[\s\S]*?(?:\*\/|(?![\s\S]))|(?<!\S)(?:\/\/|# ).*/gm;
 
 /** The rules about names that another fragment may declare. */
 const UNDECLARED_NAME_RULES: ReadonlySet<RuleName> = new Set([
@@ -243,7 +243,7 @@ export class FragmentAnalyzer {
    * the function's name. Only snake_case names count, because short names would match by chance.
    */
   #mayBeGeneratedFunction(name: string, text: string): boolean {
-    if (!/^\w*[a-z]_[a-z]\w*$/.test(name) || !new RegExp(`\\b${name}\\s*\\(`).test(text)) return false;
+    if (!/^(?=\w*[a-z]_[a-z])\w+$/.test(name) || !new RegExp(`\\b${name}\\s*\\(`).test(text)) return false;
     // Don't count calls of the function, because the source file that embeds the Lua always contains those.
     const named = new RegExp(`\\b(?:function|def)\\s+${name}\\b|${name}\\b(?!\\s*\\()`);
     return this.#project.applicationSources.some(

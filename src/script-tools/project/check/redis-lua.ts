@@ -13,12 +13,13 @@ const REDIS_SCRIPT_PATTERN =
  * variable.
  */
 export const REDIS_CALL_PATTERN = /\b(?:redis|server)\s*\.\s*p?call\b/;
-const REQUIRE_PATTERN = /\brequire\s*\(?\s*['"[]/;
+const REQUIRE_PATTERN = /\brequire\s*(?:\(\s*)?['"[]/;
 /** Matches a `require` of a library that Redis has built in. */
-const BUILTIN_REQUIRE_PATTERN = /^local\s+\w+\s*=\s*require\s*\(?\s*['"](?:cjson|cmsgpack|struct|bit)['"]/gm;
+const BUILTIN_REQUIRE_PATTERN =
+  /^local\s+\w+\s*=\s*require\s*(?:\(\s*)?['"](?:cjson|cmsgpack|struct|bit)['"]/gm;
 /** Matches a module that is loaded into a local variable, and captures the last segment of its name. */
 const LOCAL_REQUIRE_PATTERN =
-  /^[ \t]*local\s+\w+\s*=\s*require\s*\(?\s*['"](?:[^'"\n]*?[./])??([\w-]+)(?:\.lua)?['"]/gm;
+  /^[ \t]*local\s+\w+\s*=\s*require\s*(?:\(\s*)?['"](?:[^'"\n]*?[./])??([\w-]+)(?:\.lua)?['"]/gm;
 /** Matches code that provides the globals of a script itself, as a test with a mock does. */
 const GLOBAL_DEFINITION_PATTERN = /\b(?:redis|server|KEYS|ARGV)(?:\.\w+|\[\w+\])?\s*=(?!=)/;
 /**

@@ -4,7 +4,7 @@ import { SourceModule, SourceModules } from '../embedded/source/source-file.ts';
 import type { EditorTextLookup } from '../file/read-text.ts';
 import { fileNameToPattern } from './enclosing-project.ts';
 
-const IMPORT_PATTERN = /\b(?:from|import|require)\s*\(?\s*['"`]([^'"`\n]+)['"`]/g;
+const IMPORT_PATTERN = /\b(?:from|import|require)\s*(?:\(\s*)?['"`]([^'"`\n]+)['"`]/g;
 
 /**
  * Returns the sources that are among `paths` or name a Lua file among them, those that import such a source, directly or

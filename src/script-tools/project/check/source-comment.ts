@@ -83,7 +83,8 @@ export class SourceComments {
  * with a string doesn't match, because it is the previous array element and a comment there only applies to that
  * element.
  */
-const STRING_INTRODUCER_PATTERN = /(?:[=([{:]|(?<!\n[ \t]*['"`].*),)[ \t]*(?:\/\/.*|\/\*.*\*\/)?\r?\n\s*$/;
+const STRING_INTRODUCER_PATTERN =
+  /(?:[=([{:]|,(?<!\n[ \t]{0,200}['"`].{0,200}))[ \t]*(?:\/\/.{0,200}|\/\*.{0,200}\*\/)?\r?\n\s*$/;
 /** The tokens that can separate the strings of one script. */
 const STRING_SEPARATOR_PATTERN = /^[+,]$/;
 /** How many characters to look back from a string for the line that introduces it. */

@@ -23,7 +23,7 @@ const LUA_LINE_PATTERNS: readonly RegExp[] = [
 const MIN_LUA_LINE_SHARE = 0.6;
 /** Syntax that exists in JavaScript but not in Lua. */
 const JAVASCRIPT_SYNTAX_PATTERN =
-  /(?:^|[;{}\n])\s*(?:const|let|var|import|export|await)\s|=>|===|!==|\/\/ |&&|\|\||\{\s*\w+: /;
+  /(?:^|[;{}\n])[^\S\n]*(?:const|let|var|import|export|await)\s|=>|===|!==|\/\/ |&&|\|\||\{\s*\w+: /;
 /**
  * Signs of a Redis script. If one is present, JavaScript syntax such as `&&` or `const` is probably just a mistake in
  * the Lua.

@@ -17,7 +17,7 @@ import { decodeStringLiteral, type Fragment, SourceFile } from './source/text.ts
 import type { Token } from './source/token.ts';
 
 /** Matches the text in a Lua file that a loader may replace: placeholders, and `@include` lines. */
-const PLACEHOLDER_PATTERN = /\{\{.*?\}\}|\$\{.*?\}|<%.*?%>|%[sd]|^--+\s*@include\b.*/gm;
+const PLACEHOLDER_PATTERN = /\{\{.{0,200}?\}\}|\$\{.{0,200}?\}|<%.{0,200}?%>|%[sd]|^--+\s*@include\b.*/gm;
 
 /** Replaces a character that a piece has claimed, so that no other piece matches it. */
 const CLAIMED = '\uffff';

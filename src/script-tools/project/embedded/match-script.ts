@@ -54,7 +54,7 @@ function withoutShebang(fragments: readonly Fragment[]): readonly Fragment[] {
   if (first?.kind !== 'known') return fragments;
   const end = others.findIndex((each) => each.kind === 'known' && each.value.includes('\n'));
   const last = others[end];
-  if (last?.kind !== 'known' || !/^\s*#!.*\bname=.*$/.test(first.value))
+  if (last?.kind !== 'known' || !/^\s*#!(?=.*\bname=).*$/.test(first.value))
     return [{ ...first, value: blankShebang(first.value) }, ...others];
   return [
     { ...last, value: last.value.replace(/.*/, (rest) => ' '.repeat(rest.length)) },

@@ -215,7 +215,8 @@ function fallBackToLiteral(
 }
 
 /** Matches a line that opens a block, such as `if … then`, and so can't be a script on its own. */
-const BLOCK_OPENING_LINE_PATTERN = /^[^\n]*\b(?:then|do|else|repeat|function\s*[\w.]*\s*\([^()]*\))\s*$/;
+const BLOCK_OPENING_LINE_PATTERN =
+  /^[^\n]*\b(?:then|do|else|repeat|function\s*(?:[\w.]{1,200}\s*)?\([^()]*\))\s*$/;
 
 /**
  * Joins an array whose strings are the lines of one script, for applications that join them in a way we can't follow.

@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { readSourceOrEmpty } from './read-text.ts';
 
 const LUA_PATH_PATTERN = /(?<=['"`])\.{1,2}\/[^'"`\n]*\.lua(?=['"`?])/g;
-const LUA_IMPORT_PATTERN = /(?<=\b(?:from|import|require)\s*\(?\s*['"`])[^'"`\n]*\.lua(?=['"`?])/g;
+const LUA_IMPORT_PATTERN = /(?<=\b(?:from|import|require)\s*(?:\(\s*)?['"`])[^'"`\n]*\.lua(?=['"`?])/g;
 const NAMED_LUA_IMPORT_PATTERN = /\}\s*(?:from\s*|=\s*require\s*\(\s*)['"](\.{1,2}\/[^'"\n]*\.lua)['"]/g;
 
 /** Returns the absolute paths of the Lua files from which a source file imports typed functions by name. */

@@ -10,13 +10,13 @@ import { listPnpPackages } from './plug-n-play.ts';
 export const PACKAGE_FILES = ['**/*.{lua,js,cjs,mjs}'];
 
 /**
- * Matches characters that may be escaped in JavaScript source, such as quotes and newlines, with any surrounding
- * whitespace. A script is split at these, and only the fragments in between are searched for.
+ * Matches characters that may be escaped in JavaScript source, such as quotes and newlines. A script is split at
+ * these, and only the fragments in between are searched for.
  */
-const ESCAPABLE_CHARACTERS_PATTERN = /\s*["'`\\$\r\n]+\s*/;
-const ESCAPED_TEXT_WILDCARD = '[^]{0,40}?';
+const ESCAPABLE_CHARACTERS_PATTERN = /["'`\\$\r\n]/;
+const MAX_GAP_LENGTH = 40;
 /**
- * The search uses up to PARTS consecutive fragments of a script. Those fragments must have at least MIN_CHARACTERS
+ * The search uses up to MAX_FRAGMENTS consecutive fragments of a script. Those fragments must have at least MIN_CHARACTERS
  * characters in total.
  */
 const [MAX_FRAGMENTS, MIN_CHARACTERS] = [12, 24];
@@ -24,13 +24,13 @@ const [MAX_FRAGMENTS, MIN_CHARACTERS] = [12, 24];
 /** Maps each script that is found in a package to that package's directory. */
 export function findScriptPackages(texts: readonly string[], root: string): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
-  const missing = new Map(texts.flatMap((text) => createSearchPattern(text) ?? []));
+  const missing = new Map(texts.flatMap((text) => splitIntoFragments(text) ?? []));
   for (const directory of missing.size === 0 ? [] : findRedisPackages(resolve(root)))
     for (const file of sourceFilesIn(directory)) {
       if (missing.size === 0) return found;
       const content = decodeSource(readFileSync(file));
-      for (const [text, pattern] of missing) {
-        if (!pattern.test(content)) continue;
+      for (const [text, fragments] of missing) {
+        if (!containsFragments(content, fragments)) continue;
         found.set(text, directory);
         missing.delete(text);
       }
@@ -38,14 +38,31 @@ export function findScriptPackages(texts: readonly string[], root: string): Read
   return found;
 }
 
-function createSearchPattern(text: string): readonly [readonly [string, RegExp]] | undefined {
+function splitIntoFragments(text: string): readonly [readonly [string, readonly string[]]] | undefined {
   const parts = removeGuard(text)
     .split(ESCAPABLE_CHARACTERS_PATTERN)
+    .map((part) => part.trim())
     .filter((part) => part !== '')
     .slice(0, MAX_FRAGMENTS);
   if (parts.join('').length < MIN_CHARACTERS) return undefined;
-  const escaped = parts.map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
-  return [[text, new RegExp(escaped.join(ESCAPED_TEXT_WILDCARD))]];
+  return [[text, parts]];
+}
+
+/** Whether the fragments occur in this order, with only short gaps. Each step keeps all ends, so it never backtracks. */
+function containsFragments(content: string, [first = '', ...others]: readonly string[]): boolean {
+  let ends = findEnds(content, first);
+  for (const fragment of others) {
+    const after = (end: number) => content.slice(end, end + MAX_GAP_LENGTH + fragment.length);
+    ends = [...new Set(ends.flatMap((end) => findEnds(after(end), fragment).map((at) => end + at)))];
+  }
+  return ends.length > 0;
+}
+
+function findEnds(text: string, fragment: string): readonly number[] {
+  const ends = [];
+  for (let at = text.indexOf(fragment); at >= 0; at = text.indexOf(fragment, at + 1))
+    ends.push(at + fragment.length);
+  return ends;
 }
 
 /**

@@ -52,7 +52,7 @@ export function withFunctionName(name: string, functionName: ByteString | undefi
 
 /** Returns the start of a script's opening comment, or else its first commands. */
 function summarize(source: string): string {
-  const comment = /^\s*--(?:\[\[\s*)?[- ]*(\w.*)/.exec(source)?.[1]?.trimEnd();
+  const comment = /^\s*--(?:\[\[[\s-]*|[- ]*)(\w.*)/.exec(source)?.[1]?.trimEnd();
   if (comment !== undefined)
     return comment.length > MAX_COMMENT_LENGTH ? `${comment.slice(0, MAX_COMMENT_LENGTH)}…` : comment;
   const commands = [...source.matchAll(/call\(\s*['"]([\w.]+)['"]/g)].map(([, name]) => name?.toUpperCase());

@@ -18,7 +18,7 @@ export function nameInComments(
 ): string | undefined {
   // `KEYS[n]` or `ARGV[n]` must start a line or follow another description, as in `KEYS[1] the bucket, KEYS[2] the
   // queue`.
-  const begin = '(?:^[-\\s*[=]*(?:(?:@\\w+|\\w+:|Input)[ \\t]+)?|[,;][ \\t]*(?:and[ \\t]+)?)';
+  const begin = '(?:^[- \\t*[=]*(?:(?:@\\w+|\\w+:|Input)[ \\t]+)?|[,;][ \\t]*(?:and[ \\t]+)?)';
   const type = '(?:(?:\\([^()\\n]*\\)|\\{[^{}\\n]*\\})[ \\t:=-]*)?';
   const element = `${begin}${list === 'ARGV' ? '(?:ARGV|args)' : list}\\[${position}\\][ \\t:=-]*${type}`;
   const found = new RegExp(`${element}([^(,.;:\\r\\n]*)`, 'im').exec(comments);

@@ -2,7 +2,7 @@
 
 const RETURNS_DIRECTIVE_PATTERN = /--[ \t]*tidelock:[ \t]*returns\b:?([^\r\n]*)/;
 /** String literals, numbers, labels of tuple elements, names, and any other single character. */
-const TYPE_TOKEN_PATTERN = /'[\w:. -]*'|"[\w:. -]*"|-?\d+|(?:\.\.\.)?\w+\??:|\w+|\.\.\.|\S/g;
+const TYPE_TOKEN_PATTERN = /'[\w:. -]*'|"[\w:. -]*"|-?\d+|\.\.\.\w+\??:|\w+(?:\??:)?|\.\.\.|\S/g;
 /** The tokens that are a type by themselves. These are all that a reply can contain. */
 const SIMPLE_TYPE_PATTERN = /^(?:string|number|null|unknown|never|-?\d+|['"].*['"])$/;
 

@@ -4,6 +4,7 @@
  */
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseStackLine } from '../../../base/debug/stack-line.ts';
 import { type Replay, readToken } from '../search/replay-token.ts';
 import type { ReplayCommand } from '../story/replay-command.ts';
 
@@ -65,8 +66,8 @@ function pickPreloadOptions(options: readonly string[]): readonly string[] {
 function findTestFile(caller: (...given: never[]) => unknown): string | undefined {
   const here: { stack?: string } = {};
   Error.captureStackTrace(here, caller);
-  const files = [...(here.stack ?? '').matchAll(/((?:file:\/\/|\/|[a-z]:\\)[^()]*?):\d+:\d+\)?$/gim)];
-  const found = files.map(([, file = '']) => file).find((file) => /[./\\_-](test|spec)s?[./\\_]/i.test(file));
+  const files = (here.stack ?? '').split('\n').flatMap((line) => parseStackLine(line)?.location ?? []);
+  const found = files.find((file) => /[./\\_-](test|spec)s?[./\\_]/i.test(file));
   if (found === undefined) return undefined;
   const path = relative(process.cwd(), found.startsWith('file:') ? fileURLToPath(found) : found);
   return /\s/.test(path) ? `"${path}"` : path;

@@ -6,11 +6,11 @@ import { mapOutcomeValues, type Outcome } from './outcome.ts';
  * letter, and don't match: they must keep their labels, because the rows that they identify may not be in the outcome.
  */
 const TOKEN_PATTERN =
-  /<(?:random [a-z]|new )[^>]*>|"(\w+)\\*":|^(\w+): |(?<![\w.<])[1-9]\d*(?![\w>]|\.\d)|[{}]/g;
+  /<(?:random [a-z]|new )[^<>]*>|"(\w+)\\*":|^(\w+): |(?<![\w.<])[1-9]\d*(?![\w>]|\.\d)|[{}]/g;
 const ID_NAME_PATTERN = /(\b|_)(ids?|IDS?)$|[a-z]I[dD]s?$/;
-const PATH_PREFIX_PATTERN = /[a-z]+[/:]$/i;
+const PATH_PREFIX_PATTERN = /(?<![a-z])[a-z]+[/:]$/i;
 const MAX_PREFIX_LENGTH = 30;
-const VARIABLE_PATTERN = /<[^>]*>|\d+/g;
+const VARIABLE_PATTERN = /<[^<>]*>|\d+/g;
 
 /** The position of a number that is a caller's whole result. */
 export const WHOLE_RESULT = 'result';

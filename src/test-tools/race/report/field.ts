@@ -30,7 +30,7 @@ export function readField(text: string | undefined, path: FieldPath): string | u
 }
 
 function splitFields(text = ''): ReadonlyMap<string, string> | undefined {
-  const [, status, body = ''] = /^HTTP (\d+) ?(.*)$/s.exec(text) ?? [];
+  const [, status, body = ''] = /^HTTP (\d+) ?(.*)/s.exec(text) ?? [];
   if (status !== undefined) return new Map(Object.entries({ status, body }));
   const [, bracket, inside = ''] = /^'?([[{])(.*)[\]}]'?$/s.exec(text) ?? [];
   if (bracket === undefined || (bracket === '[' && text.length <= MAX_SHORT_ARRAY_LENGTH)) return undefined;

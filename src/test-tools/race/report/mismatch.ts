@@ -141,7 +141,7 @@ function contrastItems(name: string, noun: string, items: Sides<readonly string[
 }
 
 function shorten(text: string, others: readonly string[] = []): string {
-  const toLine = (each: string) => each.replace(/\s*\n\s*/g, ' ');
+  const toLine = (each: string) => each.replace(/(?<!\s)\s*\n\s*/g, ' ');
   return excerpt(toLine(text), others.map(toLine), MAX_VALUE_LENGTH);
 }
 

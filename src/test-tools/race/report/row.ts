@@ -54,7 +54,7 @@ export function buildTable(
     return { column: callers.indexOf(event.actor.index), text, location: '' };
   };
   const endingTexts = callOutcomes.map((outcome) =>
-    outcome === undefined ? '' : describeCallOutcome(outcome).replace(/\s*\n\s*/g, ' '),
+    outcome === undefined ? '' : describeCallOutcome(outcome).replace(/(?<!\s)\s*\n\s*/g, ' '),
   );
   const describeCaller = (caller: number) => {
     const isBackground = steps.some(({ actor }) => actor.index === caller && actor.role === 'background');

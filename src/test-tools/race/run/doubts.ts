@@ -82,5 +82,5 @@ function classifyEffect(difference: Difference): KindAndSubject {
 }
 
 function withoutIds(text: string): string {
-  return text.replace(/<[^>]*>|\d+/g, '*');
+  return text.replace(/<[^<>]*>|\d+/g, '*');
 }

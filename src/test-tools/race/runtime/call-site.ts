@@ -1,7 +1,8 @@
 /** Finds the user's file and line in a call stack. */
 import { existsSync } from 'node:fs';
 import { relative, sep } from 'node:path';
-import { type Frame, parseFrames, STACK_FRAME_PATTERN } from '../../simulation/stack-frame.ts';
+import { parseStackLine } from '../../../base/debug/stack-line.ts';
+import { type Frame, parseFrames } from '../../simulation/stack-frame.ts';
 import type { CallStack } from './actor.ts';
 
 const NODE_MODULES_PREFIX_PATTERN = /^.*[\\/]node_modules[\\/]/;
@@ -56,7 +57,9 @@ function callerFrames(stack: CallStack | undefined): readonly Frame[] {
   const lines = stack?.error.stack?.split('\n') ?? [];
   const end = lines.findIndex(
     (line) =>
-      CALLER_BOUNDARY_PATTERN.test(line) && parseFrames(line).length === 0 && STACK_FRAME_PATTERN.test(line),
+      CALLER_BOUNDARY_PATTERN.test(line) &&
+      parseFrames(line).length === 0 &&
+      parseStackLine(line) !== undefined,
   );
   return parseFrames(lines.slice(0, end < 0 ? undefined : end).join('\n'));
 }

@@ -14,7 +14,7 @@ import { followPlan, type Runner } from '../run/runner.ts';
 /** Enough for every order of four callers. */
 const MAX_SERIAL_ORDERS = 24;
 /** Matches a word that may be computed from the time: a number, an ID or a signature. An HTTP status is none. */
-const COMPUTED_WORD_PATTERN = /(HTTP \d+|undefined)|[\w.+/=-]{8,}|[\w.+/=-]*\d[\w.+/=-]*/g;
+const COMPUTED_WORD_PATTERN = /(HTTP \d+|undefined)|[\w.+/=-]{8,}|[\w.+/=-]{0,7}\d[\w.+/=-]*/g;
 const STUCK_WARNING =
   "a caller doesn't finish if a millisecond passes between the calls, so collisions on equal timestamps weren't checked. Look for a loop that depends on the time";
 

@@ -12,7 +12,7 @@ export class SourceListing {
   currentLine = -1;
 
   constructor(source: ByteString) {
-    const trimmed = source.replace(/[\r\n]+$/, '');
+    const trimmed = source.replace(/(?<![\r\n])[\r\n]+$/, '');
     this.#lines = trimmed === '' ? [] : trimmed.split('\n');
   }
 

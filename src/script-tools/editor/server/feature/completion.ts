@@ -80,7 +80,8 @@ function replacementRange(
   offset: number,
   isQuoted: boolean,
 ): { readonly start: number; readonly end: number } {
-  const [before = ''] = (isQuoted ? /[^'"\r\n]*$/ : /\w*$/).exec(text.slice(0, offset)) ?? [];
+  const [before = ''] =
+    (isQuoted ? /(?<![^'"\r\n])[^'"\r\n]*$/ : /(?<!\w)\w*$/).exec(text.slice(0, offset)) ?? [];
   const [after = ''] = isQuoted ? (/^\w*/.exec(text.slice(offset)) ?? []) : [];
   return { start: offset - before.length, end: offset + after.length };
 }

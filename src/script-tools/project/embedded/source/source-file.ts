@@ -103,7 +103,7 @@ export class SourceModules {
 
   /** Resolves an import to a source file, or to a Lua file as plain text. Installed packages are not searched. */
   resolveImport(from: SourceFile, name: string): SourceModule | SourceFile | undefined {
-    const path = name.replace(/\?.*$/, '');
+    const path = name.replace(/\?.*/s, '');
     const directory = dirname(from.path);
     if (path.startsWith('.')) return this.#resolvePathCached(join(directory, path));
     const key = `${directory}\0${path}`;

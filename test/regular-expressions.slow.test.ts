@@ -1,0 +1,68 @@
+/**
+ * Checks that no regular expression in the source takes more than linear time. scslre understands lookarounds, but
+ * only tries runs of one character. recheck tries any input, but gives up on lookarounds and backreferences.
+ */
+import { check } from 'recheck';
+import { analyse, type Literal } from 'scslre';
+import ts from 'typescript';
+import { expect, it } from 'vitest';
+import { readSources } from './support/source-code.ts';
+
+/** Reads a string or template. Each `${…}` becomes a letter, or a digit where it is a count. */
+function readTemplate(node: ts.Node | undefined, isRaw = false): string | undefined {
+  if (node === undefined) return undefined;
+  if (ts.isTaggedTemplateExpression(node)) return readTemplate(node.template, true);
+  const read = (part: ts.TemplateLiteralLikeNode) => (isRaw ? (part.rawText ?? '') : part.text);
+  if (ts.isStringLiteralLike(node)) return read(node);
+  if (!ts.isTemplateExpression(node)) return undefined;
+  return [node.head, ...node.templateSpans.map((span) => span.literal)]
+    .map(read)
+    .join('x')
+    .replace(/(?<=[{,])x(?=\})/g, '1');
+}
+
+function readPattern(node: ts.Node): Literal | undefined {
+  if (ts.isRegularExpressionLiteral(node)) {
+    const end = node.text.lastIndexOf('/');
+    return { source: node.text.slice(1, end), flags: node.text.slice(end + 1) };
+  }
+  if (!ts.isNewExpression(node) || node.expression.getText() !== 'RegExp') return undefined;
+  const source = readTemplate(node.arguments?.[0]);
+  return source === undefined ? undefined : { source, flags: readTemplate(node.arguments?.[1]) ?? '' };
+}
+
+function findPatterns(node: ts.Node): readonly Literal[] {
+  const found = [readPattern(node) ?? []].flat();
+  node.forEachChild((child) => void found.push(...findPatterns(child)));
+  return found;
+}
+
+async function backtracks(pattern: Literal): Promise<boolean> {
+  if (!/[*+]|,\}/.test(pattern.source)) return false;
+  if (analyse(pattern).reports.length > 0) return true;
+  // A large count makes recheck's automaton huge, but only changes the time by a constant factor.
+  const source = pattern.source.replace(
+    /(?<=(?<!\\u)\{(?:\d+,)?)\d+(?=,\d*\}|\})/g,
+    (count) => `${Math.min(+count, 3)}`,
+  );
+  const options = { checker: 'automaton', timeout: null, recallTimeout: -1 } as const;
+  return (await check(source, pattern.flags.replace('d', ''), options)).status === 'vulnerable';
+}
+
+it.each([/^(a+)+$/, /^\d+\.?\d*$/, /[\r\n]+$/, /,(?![^{]*\})/, /begin.*end/])(
+  'recognises that %s backtracks',
+  async (pattern) => {
+    expect(await backtracks(pattern)).toBe(true);
+  },
+);
+
+it('finds no regular expression in the source that backtracks', { timeout: 600_000 }, async () => {
+  const patterns = readSources().flatMap(({ path, tree }) =>
+    findPatterns(tree).map((each) => ({ path, ...each })),
+  );
+  const slow = [];
+  for (const { path, source, flags } of patterns)
+    if (await backtracks({ source, flags })) slow.push(`${path}: /${source}/${flags}`);
+  expect(patterns.length).toBeGreaterThan(1000);
+  expect(slow).toEqual([]);
+});
