@@ -48,12 +48,20 @@ it.concurrent('eval runs a script with includes, and maps an error to its file a
   expect(stderr).toBe(`user_script:5 is ${at('parts/size.lua')}:3\n`);
 });
 
-it.concurrent('eval warns about a missing include', async () => {
-  expect(await tidelock.run(['eval', at('left.lua')])).toEqual({
-    code: 0,
-    stdout: '5\n',
-    stderr: `Warning: cannot read the script ${at('none.lua')}: no such file or directory (included from ${at('left.lua')}:1)\n`,
+it.concurrent.each(['eval', 'debug'])("%s doesn't run a script whose include is missing", async (command) => {
+  expect(await tidelock.run([command, at('left.lua')], '', {}, directory)).toEqual({
+    code: 1,
+    stdout: '',
+    stderr: expect.stringContaining(
+      `no such file or directory (included from ${at('left.lua')}:1)\nCorrect the name`,
+    ),
   });
+});
+
+it.concurrent('eval runs the output of bundle, which still contains the @include lines', async () => {
+  const run = (line: string) => tidelock.run(line.split(' '), '', {}, directory);
+  await run('bundle main.lua --out out/main.lua');
+  expect(await run('eval out/main.lua k , 3')).toEqual({ code: 0, stdout: '7\n', stderr: '' });
 });
 
 it.concurrent('debug shows included files and lines, and stops at breakpoints in them', async () => {
