@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 import { type InitialData, writeInitialData } from '../../../src/test-tools/testing/initial-data.ts';
-import { captureWarnings } from '../../support/warnings.ts';
 
 function seed(data: InitialData, engine = new Engine()): Engine {
   writeInitialData(engine, data, { db: 0, keyPrefix: '' });
@@ -49,8 +48,7 @@ it.each([[null], [true], [{ nested: {} }], [['a', undefined]], [new Date(Number.
   },
 );
 
-it('warns about an object that has no fields to store, unless it is an empty hash', () => {
-  const warnings = captureWarnings('TIDELOCK_IGNORED_OPTION');
-  seed({ empty: {}, pending: Promise.resolve('a') as never });
-  expect(warnings).toEqual([expect.stringContaining("'pending' contains a Promise")]);
+it('throws for an object that has no fields to store, unless it is an empty hash', () => {
+  expect(() => seed({ empty: {} })).not.toThrow();
+  expect(() => seed({ pending: Promise.resolve('a') as never })).toThrow("'pending' contains a Promise");
 });
