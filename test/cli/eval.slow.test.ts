@@ -59,11 +59,17 @@ describe('tidelock eval', () => {
     expect(await tidelock.run(['eval', ...args], stdin)).toEqual({ code: 0, stdout, stderr: '' });
   });
 
-  it('passes its own option to the script if it comes after the script, and warns', async () => {
-    expect(await tidelock.run(['eval', echo, ',', '-5', '--raw'])).toEqual({
+  it('only passes its own option on to a script that comes after --', async () => {
+    const args = [echo, ',', '-5', '--raw'];
+    expect(await tidelock.run(['eval', ...args])).toEqual({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining('--raw could be meant'),
+    });
+    expect(await tidelock.run(['eval', '--', ...args])).toEqual({
       code: 0,
       stdout: '\n-5\n--raw\n',
-      stderr: expect.stringMatching(/^Warning: --raw is passed to the script.*\n$/),
+      stderr: '',
     });
   });
 
@@ -93,11 +99,13 @@ describe('tidelock eval', () => {
     expect(after).toEqual(before);
   });
 
-  it.concurrent('warns if the comma that separates keys from arguments has no space before it', async () => {
-    const { stderr } = await tidelock.run(['eval', echo, 'k,', 'a']);
-    expect(stderr).toBe(
-      'Warning: "k," is treated as a key. To separate keys from arguments, put a space before the comma: k ,\n',
-    );
+  it.concurrent('refuses a comma that could be part of a key, unless another one ends the keys', async () => {
+    expect(await tidelock.run(['eval', echo, 'k,', 'a'])).toEqual({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining('put a space before it'),
+    });
+    expect(await tidelock.run(['eval', echo, 'k,', ','])).toMatchObject({ code: 0, stderr: '' });
   });
 
   it.concurrent('rejects --compat together with --url', async () => {
