@@ -28,7 +28,7 @@ export const DIFFERENCES: Readonly<Record<string, string>> = {
   config:
     'Some settings [are accepted but have no effect](cli.md#settings). `key-load-delay` and `rdb-key-save-delay` add no delay.',
   debug:
-    "Allowed unless you set `enable-debug-command` to `no`. `DEBUG HELP` lists the supported subcommands. `DEBUG OBJECT` doesn't report an address or a serialized length. `QUICKLIST-PACKED-THRESHOLD` and `REPLYBUFFER` are accepted but do nothing. A script can't run another script, even with `SET-DISABLE-DENY-SCRIPTS`. `CONFIG-REWRITE-FORCE-ALL` writes the same file as `CONFIG REWRITE`.",
+    "By default, only allowed from this machine (`enable-debug-command local`). `DEBUG HELP` lists the supported subcommands. `DEBUG OBJECT` doesn't report an address or a serialized length. `QUICKLIST-PACKED-THRESHOLD` and `REPLYBUFFER` are accepted but do nothing. A script can't run another script, even with `SET-DISABLE-DENY-SCRIPTS`. `CONFIG-REWRITE-FORCE-ALL` writes the same file as `CONFIG REWRITE`.",
   info: "Fork and allocator statistics aren't available. Command timings are sampled: tidelock times the first 16 calls of a command, and then one call in 128. `errorstats` lists up to 128 error codes from scripts, and counts any others as `ERRORSTATS_OVERFLOW`.",
   lolwut: 'Draws different pictures.',
   memory:

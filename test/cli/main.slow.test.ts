@@ -21,7 +21,7 @@ describe('tidelock', () => {
     [
       'serve --help describes its options',
       ['serve', '--help'],
-      /--unixsocket .*--requirepass .*--dir .*only in memory.*--appendonly .*--replicaof .*--tls-port .*--port 7000/s,
+      /--unixsocket .*--requirepass .*--dir .*persist the data.*--appendonly .*--replicaof .*--tls-port .*--port 7000/s,
     ],
     [
       'eval --help describes its options',

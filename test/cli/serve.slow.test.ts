@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { buildCommandLine, type CommandLine, type RunningProcess } from '../support/cli/command-line.ts';
+import { freePort } from '../support/redis/guarded-server.ts';
 import { RawConnection, type Target } from '../support/wire/raw-connection.ts';
 
 let tidelock: CommandLine;
@@ -68,7 +69,14 @@ describe('tidelock serve', () => {
 
   it('listens on a port and on a unix socket at once', async () => {
     const path = join(tmpdir(), `tidelock-cli-both-${process.pid}.sock`);
-    const { port } = await serve('--port', '0', '--unixsocket', path, '--unixsocketperm', '700');
+    const { port } = await serve(
+      '--port',
+      String(await freePort()),
+      '--unixsocket',
+      path,
+      '--unixsocketperm',
+      '700',
+    );
     for (const target of [port, path]) expect(await ask(target, ['PING'])).toEqual(['+PONG\r\n']);
     expect(statSync(path).mode & 0o777).toBe(0o700);
     rmSync(path); // The server is killed, so it leaves the socket file behind.

@@ -29,9 +29,7 @@ export async function serveCluster(options: ClusterCommandOptions): Promise<void
         )
       : error;
   });
-  const isDebugChosen = options.enableDebugCommand !== undefined;
-  for (const warning of exposureWarnings(cluster.nodes[0]!.engine.core, [host], { isDebugChosen }))
-    console.log(warning);
+  for (const warning of exposureWarnings(cluster.nodes[0]!.engine.core, [host])) console.log(warning);
   for (const node of cluster.nodes) console.log(`${node.host}:${node.port} ${node.role} ${node.id}`);
   console.log(`Ready: ${cluster.nodes.length} nodes`);
   const stop = (): void => void cluster.close();

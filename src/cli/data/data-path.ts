@@ -4,16 +4,20 @@ import { join } from 'node:path';
 import { AofDirectory } from '../../embedded/persistence/aof/aof-directory.ts';
 import { realDisk } from '../../embedded/persistence/disk/disk.ts';
 import { assertNoSwapInProgress } from '../../embedded/persistence/disk/file-swap.ts';
-import { chooseFile } from '../../embedded/persistence/open/choose-file.ts';
+import { type ChoiceOptions, chooseFile } from '../../embedded/persistence/open/choose-file.ts';
 
 const SNAPSHOT_FILE_NAME = 'dump.rdb';
 
 /**
  * Returns the path to read data from. That is `path` itself if it is a file, or a directory with an AOF. Otherwise it is
  * the path of the RDB snapshot in that directory. Prints a warning if the user may have meant the snapshot.
- * @throws Error if there is no data at the path
+ * @param appendonly true chooses the AOF, even if another server's snapshot may be newer
+ * @throws Error if there is no data at the path, or the user has to choose a file
  */
-export async function resolveDataPath(path: string): Promise<string> {
+export async function resolveDataPath(
+  path: string,
+  { appendonly }: Pick<ChoiceOptions, 'appendonly'> = {},
+): Promise<string> {
   if (!existsSync(path)) throw new Error(`cannot read ${path}: no such file or directory`);
   if (!statSync(path).isDirectory()) return path;
   const snapshotPath = join(path, SNAPSHOT_FILE_NAME);
@@ -21,6 +25,7 @@ export async function resolveDataPath(path: string): Promise<string> {
   const { load, unloaded } = await chooseFile(realDisk, {
     directory: AofDirectory.findIn(path),
     snapshotPath,
+    appendonly,
   });
   if (load === 'nothing') throw new Error(`${path} contains neither ${SNAPSHOT_FILE_NAME} nor an AOF`);
   if (load === 'snapshot') return snapshotPath;

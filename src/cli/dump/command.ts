@@ -63,7 +63,8 @@ Examples:
   npx tidelock check --fix data`,
     )
     .action(async (given: string, { fix = false }: { readonly fix?: boolean }) => {
-      const path = await resolveDataPath(given);
+      // Errors about an AOF tell the user to run this command on the data directory.
+      const path = await resolveDataPath(given, { appendonly: true });
       const verdict = await checkPath(path, { fixes: fix });
       console.log(
         verdict?.lines.join('\n') ?? `${formatSummary(await readWithProgress(path))}\nNo damage found.`,

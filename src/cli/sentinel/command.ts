@@ -4,7 +4,6 @@
  */
 
 import { type Command, InvalidArgumentError } from 'commander';
-import { isLoopback } from '../../base/input/loopback.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import { ReplicaSet } from '../../embedded/topology/replica-set.ts';
@@ -50,7 +49,10 @@ export function addSentinelCommand(program: Command): void {
       6379,
     )
     .option('-h, --host <address>', 'address to listen on', '127.0.0.1')
-    .option('-a, --requirepass <password>', 'password of the master and replicas (default: none)')
+    .option(
+      '-a, --requirepass <password>',
+      'password of the master, the replicas and the sentinels (default: none)',
+    )
     .addOption(createProtectedModeOption())
     .addOption(createDebugCommandOption())
     .addOption(createCompatOption())
@@ -72,9 +74,8 @@ async function runSentinel(given: SentinelOptions): Promise<void> {
   const { port, serverPort, requirepass, protectedMode, enableDebugCommand, ...options } = given;
   const config = toExposureConfig({ protectedMode, enableDebugCommand });
   const { host, name } = options;
-  const password = requirepass === undefined ? {} : { password: requirepass };
-  // The sentinels accept other machines only if the servers do.
-  const sentinelProtectedMode = !requirepass && protectedMode !== 'no';
+  const password = requirepass === undefined ? {} : { password: requirepass, sentinelPassword: requirepass };
+  const sentinelProtectedMode = protectedMode !== 'no';
   const network = { port: serverPort, sentinelPort: port, sentinelProtectedMode };
   const group = await ReplicaSet.start({ ...options, ...network, ...password, config }).catch(
     (error: unknown) => {
@@ -86,13 +87,7 @@ async function runSentinel(given: SentinelOptions): Promise<void> {
         : error;
     },
   );
-  const isDebugChosen = enableDebugCommand !== undefined;
-  for (const warning of exposureWarnings(group.master.engine.core, [host], { isDebugChosen }))
-    console.log(warning);
-  if (!sentinelProtectedMode && !isLoopback(host))
-    console.log(
-      `Warning: the sentinels have no password, so anyone who can reach ${host} can reconfigure them or cause a failover`,
-    );
+  for (const warning of exposureWarnings(group.master.engine.core, [host])) console.log(warning);
   for (const node of group.nodes)
     console.log(`${node === group.master ? 'master  ' : 'replica '} ${node.host}:${node.port}`);
   for (const sentinel of group.sentinels) console.log(`sentinel ${sentinel.host}:${sentinel.port}`);

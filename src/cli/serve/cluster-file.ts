@@ -11,27 +11,26 @@ import { pathExists } from '../../embedded/persistence/disk/path-exists.ts';
 import { isSingleNodeConfig, startSingleNodeCluster } from '../../embedded/topology/single-node-cluster.ts';
 import { replaceFile } from './replace-file.ts';
 
-/** Starts the node. A cluster configuration file that lists other nodes is neither used nor overwritten. */
-export function startClusterNode(core: Core, name: string): void {
+/**
+ * Reads the cluster configuration file, and returns the function that starts the node once its port is known.
+ * @throws Error if the file lists other nodes, because this one would then answer for keys that they hold
+ */
+export function prepareClusterNode(core: Core, name: string): () => void {
   const { config, log } = core;
   const path = config.dir === '' ? undefined : pathOf(name, config);
-  const found = path !== undefined && pathExists(path) ? readFileSync(path, 'latin1') : undefined;
-  const isOurs = found === undefined || isSingleNodeConfig(found);
-  if (!isOurs)
-    log.write(
-      'warning',
-      `${path} lists several nodes, but this server only runs as a single-node cluster, so the file is ignored and left unchanged`,
+  const savedConfig = path !== undefined && pathExists(path) ? readFileSync(path, 'latin1') : undefined;
+  if (savedConfig !== undefined && !isSingleNodeConfig(savedConfig))
+    throw new Error(
+      `${path} lists several nodes, but this server only runs as a single-node cluster. To serve this node's keys by themselves, pass --cluster-config-file with a new name`,
     );
-  startSingleNodeCluster(core, {
-    port: config.port || config['tls-port'],
-    savedConfig: isOurs ? found : undefined,
-    saveConfig: (text) => {
-      if (path === undefined || !isOurs) return;
-      try {
-        replaceFile(path, bytes(text));
-      } catch (error) {
-        log.write('warning', `Cannot save the slots to ${path}: ${describeSystemError(error)}`);
-      }
-    },
-  });
+  const saveConfig = (text: string): void => {
+    if (path === undefined) return;
+    try {
+      replaceFile(path, bytes(text));
+    } catch (error) {
+      log.write('warning', `Cannot save the slots to ${path}: ${describeSystemError(error)}`);
+    }
+  };
+  return () =>
+    startSingleNodeCluster(core, { port: config.port || config['tls-port'], savedConfig, saveConfig });
 }

@@ -1,7 +1,7 @@
 /** Reads and writes a server's configuration file, and its ACL file if `aclfile` is set. */
 import { readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type ByteString, bytes, toText } from '../../base/bytes.ts';
+import { type ByteString, bytes, fromText, toText } from '../../base/bytes.ts';
 import { decodeServerFile } from '../../base/file/decode.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import { applyRules, formatUsers, parseUsers } from '../../embedded/core/acl/acl-file.ts';
@@ -10,7 +10,7 @@ import type { User } from '../../embedded/core/acl/user.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import type { ServerFiles } from '../../embedded/core/port/server-files.ts';
 import { AofDirectory } from '../../embedded/persistence/aof/aof-directory.ts';
-import type { Directive } from './config-file.ts';
+import { type Directive, LINE_END } from './config-file.ts';
 import { rewriteConfiguration } from './config-rewrite.ts';
 import { replaceFile } from './replace-file.ts';
 
@@ -45,25 +45,51 @@ export function createServerFiles(core: Core, { configFile = '-', aclFile }: Fil
       },
     }),
     ...(hasUserFile && {
-      loadUsers: () => loadUsers(core, aclFile),
+      loadUsers: () => {
+        const failure = loadUsers(core, aclFile);
+        // The reply must equal redis-server's, so the causes go to the log.
+        for (const cause of failure?.causes ?? []) core.log.write('warning', cause);
+        return failure?.problem;
+      },
       saveUsers: () => replaceFile(aclFile, formatUsers(core.users)),
     }),
   };
 }
 
-function loadUsers(core: Core, path: string): string | undefined {
+/** Characters that look like the space between two ACL rules, but don't separate them. */
+const FALSE_SEPARATORS = [
+  ['\t', 'a tab'],
+  [fromText('\u00a0'), 'a no-break space'],
+] as const;
+
+/** Replaces all users with those in an ACL file. If that fails, returns Redis's message and the likely causes. */
+export function loadUsers(
+  core: Core,
+  path: string,
+): { readonly problem: string; readonly causes: readonly string[] } | undefined {
   let text: ByteString;
   try {
     text = decodeServerFile(readFileSync(path));
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const reason = code === 'ENOENT' ? 'No such file or directory' : describeSystemError(error);
-    return `Error loading ACLs, opening file '${path}': ${reason}`;
+    return { problem: `Error loading ACLs, opening file '${path}': ${reason}`, causes: [] };
   }
-  const read = parseUsers(text, path, core.users);
-  if ('problem' in read) return read.problem;
+  const lines = text.split(LINE_END);
+  const read = parseUsers(bytes(lines.join('\n')), path, core.users);
+  if ('problem' in read) return { problem: read.problem, causes: findFalseSeparators(lines, path) };
   core.users.replaceAll(read.found);
   return undefined;
+}
+
+function findFalseSeparators(lines: readonly string[], path: string): readonly string[] {
+  return FALSE_SEPARATORS.flatMap(([character, name]) => {
+    // Tabs around a line are allowed.
+    const index = lines.findIndex((line) => (character === '\t' ? line.trim() : line).includes(character));
+    return index < 0
+      ? []
+      : `${path}:${index + 1} contains ${name}, but only normal spaces separate ACL rules. Replace it`;
+  });
 }
 
 /**

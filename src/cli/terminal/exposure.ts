@@ -16,40 +16,30 @@ export function createProtectedModeOption(): Option {
 }
 
 export function createDebugCommandOption(): Option {
-  return new Option('--enable-debug-command <value>', 'allow DEBUG, which is on by default').choices([
-    'yes',
-    'no',
-    'local',
-  ]);
+  return new Option(
+    '--enable-debug-command <value>',
+    'who may run DEBUG; local means clients on this machine',
+  )
+    .choices(['yes', 'no', 'local'])
+    .default('local');
 }
 
 export function toExposureConfig({
   protectedMode = 'yes',
-  enableDebugCommand = 'yes',
+  enableDebugCommand = 'local',
 }: ExposureOptions): Record<string, string> {
   return { 'protected-mode': protectedMode, 'enable-debug-command': enableDebugCommand };
 }
 
 /** Returns the warnings for a server that listens on `hosts`. There are none for loopback addresses. */
-export function exposureWarnings(
-  { config, users }: Core,
-  hosts: readonly string[],
-  { isDebugChosen }: { readonly isDebugChosen: boolean },
-): readonly string[] {
+export function exposureWarnings({ config, users }: Core, hosts: readonly string[]): readonly string[] {
   const open = hosts.filter((host) => !isLoopback(host)).join(' ');
   if (open === '') return [];
-  const warnings: string[] = [];
   if (users.default.hasNoPassword && config['protected-mode'])
-    warnings.push(
+    return [
       'Protected mode: no password is set for the default user, so connections from other machines are refused. To accept them, use --requirepass or --protected-mode no',
-    );
-  else if (users.default.allowsPasswordlessLogin)
-    warnings.push(
-      `Warning: no password is set, so anyone who can reach ${open} can read and change the data`,
-    );
-  if (!isDebugChosen)
-    warnings.push(
-      `DEBUG is enabled on ${open}, unlike in redis-server, so a client can stall the server. To turn it off, use --enable-debug-command no`,
-    );
-  return warnings;
+    ];
+  return users.default.allowsPasswordlessLogin
+    ? [`Warning: no password is set, so anyone who can reach ${open} can read and change the data`]
+    : [];
 }

@@ -40,9 +40,11 @@ export interface ReplicaSetOptions extends GroupOptions {
    * @defaultValue `0`
    */
   readonly sentinelPort?: number;
+  /** The password that clients must send to the sentinels. `password` only protects the master and the replicas. */
+  readonly sentinelPassword?: string;
   /**
-   * Whether the sentinels refuse clients on other machines. Sentinels have no password, so with `false`, anyone who can
-   * reach `host` can cause a failover.
+   * Whether sentinels without a password refuse clients on other machines. With `false`, anyone who can reach `host` can
+   * cause a failover.
    * @defaultValue `true`
    */
   readonly sentinelProtectedMode?: boolean;
@@ -66,6 +68,7 @@ const OPTION_NAMES = optionNames<ReplicaSetOptions>({
   sentinels: true,
   quorum: true,
   sentinelPort: true,
+  sentinelPassword: true,
   sentinelProtectedMode: true,
   downAfterMs: true,
   failoverTimeoutMs: true,
@@ -83,6 +86,7 @@ export interface ResolvedReplicaSetOptions extends ResolvedGroupOptions {
   readonly replicas: number;
   readonly sentinels: number;
   readonly sentinelPort: number;
+  readonly sentinelPassword: string;
   readonly sentinelProtectedMode: boolean;
   readonly settings: MonitorSettings;
 }
@@ -93,7 +97,7 @@ export interface ResolvedReplicaSetOptions extends ResolvedGroupOptions {
  */
 export function readReplicaSetOptions(options: ReplicaSetOptions): ResolvedReplicaSetOptions {
   checkOptions(options, OPTION_NAMES, { ownerName: 'ReplicaSet.start', aliases: OPTION_ALIASES });
-  const { name = 'mymaster', replicas = 1, sentinels = 3, sentinelPort = 0 } = options;
+  const { name = 'mymaster', replicas = 1, sentinels = 3, sentinelPort = 0, sentinelPassword = '' } = options;
   const { quorum = Math.floor(sentinels / 2) + 1, downAfterMs = 100, failoverTimeoutMs = 1000 } = options;
   if (!/^[\w.-]+$/.test(name))
     throw new TypeError(
@@ -107,5 +111,13 @@ export function readReplicaSetOptions(options: ReplicaSetOptions): ResolvedRepli
   checkInteger('failoverTimeoutMs', failoverTimeoutMs, 1, Number.MAX_SAFE_INTEGER);
   const sentinelProtectedMode = checkBoolean('sentinelProtectedMode', options.sentinelProtectedMode ?? true);
   const settings = { name, quorum, downAfterMs, failoverTimeoutMs };
-  return { ...readGroupOptions(options), replicas, sentinels, sentinelPort, sentinelProtectedMode, settings };
+  return {
+    ...readGroupOptions(options),
+    replicas,
+    sentinels,
+    sentinelPort,
+    sentinelPassword,
+    sentinelProtectedMode,
+    settings,
+  };
 }

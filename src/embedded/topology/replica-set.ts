@@ -25,6 +25,7 @@ export interface SentinelClientOptions {
   readonly name: string;
   readonly sentinels: Address[];
   readonly password?: string;
+  readonly sentinelPassword?: string;
 }
 
 /** Options for node-redis's `createSentinel`, as returned by {@link ReplicaSet.nodeRedis}. */
@@ -32,6 +33,7 @@ export interface NodeRedisSentinelOptions {
   readonly name: string;
   readonly sentinelRootNodes: Address[];
   readonly nodeClientOptions?: { readonly password: string };
+  readonly sentinelClientOptions?: { readonly password: string };
 }
 
 /** How many times the sentinels check the servers within `downAfterMs`. */
@@ -65,6 +67,7 @@ export class ReplicaSet {
   readonly #network: Network;
   readonly #settings: MonitorSettings;
   readonly #password: string;
+  readonly #sentinelPassword: string;
   #timer: Timer | undefined;
   /** Shared with the sentinels, which leave these servers alone. */
   readonly #overlappingMasters: Set<ReplicaSetNode>;
@@ -89,6 +92,7 @@ export class ReplicaSet {
     this.#world = resolved.world;
     this.#settings = resolved.settings;
     this.#password = resolved.password;
+    this.#sentinelPassword = resolved.sentinelPassword;
     this.#scheduleTick();
   }
 
@@ -139,6 +143,7 @@ export class ReplicaSet {
           config: { master, epoch: 0 },
           serverHost,
           isProtected: resolved.sentinelProtectedMode,
+          password: resolved.sentinelPassword,
         });
         sentinels.push(sentinel);
         await sentinel.restart();
@@ -180,7 +185,12 @@ export class ReplicaSet {
    */
   ioredis(): SentinelClientOptions {
     const sentinels = this.sentinels.map(({ host, port }) => ({ host, port }));
-    return { name: this.name, sentinels, ...(this.#password !== '' && { password: this.#password }) };
+    return {
+      name: this.name,
+      sentinels,
+      ...(this.#password !== '' && { password: this.#password }),
+      ...(this.#sentinelPassword !== '' && { sentinelPassword: this.#sentinelPassword }),
+    };
   }
 
   /**
@@ -192,11 +202,12 @@ export class ReplicaSet {
    * ```
    */
   nodeRedis(): NodeRedisSentinelOptions {
-    const { name, sentinels, password } = this.ioredis();
+    const { name, sentinels, password, sentinelPassword } = this.ioredis();
     return {
       name,
       sentinelRootNodes: sentinels,
       ...(password !== undefined && { nodeClientOptions: { password } }),
+      ...(sentinelPassword !== undefined && { sentinelClientOptions: { password: sentinelPassword } }),
     };
   }
 

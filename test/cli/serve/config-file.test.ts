@@ -31,3 +31,9 @@ it.each([
   expect(directives.flatMap(({ name, args }) => (name === 'pidfile' ? args : []))).toEqual(paths);
   expect(warnings).toEqual(patterns.map((pattern) => expect.stringMatching(pattern)));
 });
+
+it('ends a comment at every kind of line end, also in a file that mixes them', async () => {
+  enterProject({ 'redis.conf': '# a\rrequirepass x\r# b\r\nport 1\r\r\n# c\nhz 5\n' });
+  const { directives } = await readConfiguration('redis.conf', []);
+  expect(directives.map(({ name }) => name)).toEqual(['requirepass', 'port', 'hz']);
+});

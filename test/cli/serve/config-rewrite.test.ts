@@ -17,12 +17,19 @@ it.each([
   },
 );
 
-it('CONFIG REWRITE writes save "" only if the server would otherwise use the default save points', () => {
+it('CONFIG REWRITE writes save "" for a server without save points, because a file implies the default ones', () => {
   const { core } = new Engine();
   const rewrite = (): readonly string[] => rewriteConfiguration('' as ByteString, core, true).split('\n');
-  expect(rewrite()).not.toContain('save ""');
-  core.config.dir = '/data';
   expect(rewrite()).toContain('save ""');
   core.config.save = '3600 1 300 100 60 10000';
   expect(rewrite().filter((line) => line.startsWith('save'))).toEqual([]);
+});
+
+it('CONFIG REWRITE drops a requirepass that ACL SETUSER has cancelled, because the next start would refuse it', () => {
+  const engine = new Engine({ password: 'secret' });
+  const rewrite = () =>
+    rewriteConfiguration('# ours\rrequirepass secret\n' as ByteString, engine.core, false);
+  expect(rewrite().match(/requirepass/g)).toHaveLength(1);
+  engine.call('ACL', 'SETUSER', 'default', 'nopass');
+  expect(rewrite()).not.toContain('requirepass');
 });

@@ -1,6 +1,6 @@
 /** `tidelock serve redis.conf`: reads, applies and rewrites existing configuration files. */
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
@@ -35,7 +35,7 @@ function file(name: string, text: string | Buffer): string {
 const logOf = (directory: string): string => readFileSync(join(directory, 'server.log'), 'utf8');
 
 async function serve(...args: string[]): Promise<RawConnection> {
-  const server = tidelock.start(['serve', ...args]);
+  const server = tidelock.start(['serve', ...args], '', {}, createTemporaryDirectory());
   running.push(server);
   const [, port] = await server.waitForOutput(/Ready to accept connections on \S+:(\d+)\n/);
   return RawConnection.connect(Number(port));
@@ -167,6 +167,31 @@ primaryauth "voil\u00e0"
     second.close();
   });
 
+  it("with cluster-enabled refuses a node's directory from a cluster of several", async () => {
+    const data = createTemporaryDirectory();
+    const nodes = `${'a'.repeat(40)} :7000@17000 myself,master - 0 0 1 connected 0-99\n${'b'.repeat(40)} 127.0.0.1:7001@17001 master - 0 0 2 connected 100-16383\n`;
+    writeFileSync(join(data, 'nodes.conf'), nodes);
+    const { code, stderr } = await tidelock.run([
+      'serve',
+      file('shard.conf', `cluster-enabled yes\ndir ${data}\n`),
+      '--port',
+      '0',
+    ]);
+    expect([code, stderr, readdirSync(data)]).toEqual([
+      1,
+      expect.stringContaining('lists several nodes'),
+      ['nodes.conf'],
+    ]);
+  });
+
+  it('that implies the working directory says how to choose another one, if a server is using it', async () => {
+    const cwd = createTemporaryDirectory();
+    const args = ['serve', file('cache.conf', 'maxmemory 1gb\n'), '--port', '0'];
+    running.push(tidelock.start(args, '', {}, cwd));
+    await running[0]?.waitForOutput(/Ready/);
+    expect((await tidelock.run(args, '', {}, cwd)).stderr).toMatch(/is in use by another.*add save ""/s);
+  });
+
   it('may have comments after values, with a warning that redis-server rejects them', async () => {
     const path = file(
       'commented.conf',
@@ -227,6 +252,8 @@ primaryauth "voil\u00e0"
     expect(lines).toContain('proto-max-bulk-len 100mb');
     expect(lines).toContain('notify-keyspace-events "AKE"');
     expect(lines).toContain('user bob on nopass resetchannels -@all +ping');
+    running[0]?.process.kill('SIGKILL');
+    await running[0]?.waitForExit();
     const again = await serve(main, '--port', '0');
     expect(await again.call('CONFIG', 'GET', 'maxclients')).toContain('77');
     expect(await again.call('AUTH', 'bob', 'x')).toBe('+OK\r\n');
@@ -255,11 +282,19 @@ primaryauth "voil\u00e0"
     ['include\n', /:1: include requires the path of a file/],
     [
       'logfile nosuch/redis.log\n',
-      /^cannot write the logfile nosuch\/redis\.log: its directory does not exist$/m,
+      /^cannot write the logfile \S*nosuch.redis\.log: its directory does not exist$/m,
     ],
+    ['bind ""\n', /nowhere to listen, because bind is empty/],
+    ['tls-replication yes\n', /tls-replication requires the CA/],
+    ['requirepass secret\nuser default on nopass\n', /requirepass would have no effect/],
     ['port 0\n', /nowhere to listen, because port is 0/],
   ])('is rejected with a one-line error if it contains %j', async (text, message) => {
-    const { code, stderr } = await tidelock.run(['serve', file('wrong.conf', `${text}`)]);
+    const { code, stderr } = await tidelock.run(
+      ['serve', file('wrong.conf', text)],
+      '',
+      {},
+      createTemporaryDirectory(),
+    );
     expect(stderr).toMatch(message);
     expect([code, stderr.trim().split('\n').length]).toEqual([1, 1]);
   });
@@ -275,7 +310,7 @@ describe('a TLS port', () => {
     const [cert, key] = [file('cert.pem', CERTIFICATE), file('key.pem', PRIVATE_KEY)];
     const port = await freePort();
     const client = await serve(
-      ...['--port', '0', '--tls-port', String(port), '--tls-cert-file', cert],
+      ...['--port', String(await freePort()), '--tls-port', String(port), '--tls-cert-file', cert],
       ...['--tls-key-file', key, '--tls-auth-clients', 'no', '--tls-protocols', 'TLSv1.2 TLSv1.3'],
     );
     await client.call('SET', 'greeting', 'x'.repeat(200_000));
@@ -303,7 +338,16 @@ describe('a TLS port', () => {
     ];
     const port = await freePort();
     const client = await serve(
-      ...['--port', '0', '--tls-port', String(port), '--tls-cert-file', cert, '--tls-key-file', key],
+      ...[
+        '--port',
+        String(await freePort()),
+        '--tls-port',
+        String(port),
+        '--tls-cert-file',
+        cert,
+        '--tls-key-file',
+        key,
+      ],
       ...['--tls-auth-clients', 'no'],
     );
     const servedName = async (): Promise<unknown> => {

@@ -1,5 +1,5 @@
 /**
- * With the same settings, nobody can do on tidelock what redis-server refuses, unless the start-up log warns of it. Both
+ * With the same settings, nobody can do on tidelock what redis-server refuses, except for DEBUG on this machine. Both
  * servers are started with each security directive and with pairs of them, and every kind of client tries the same commands.
  */
 import { createPrivateKey } from 'node:crypto';
@@ -32,6 +32,8 @@ const TLS_PORT = 6380;
 const SENTINEL_PORT = 26379;
 
 const FILES = {
+  // The file with this name in the data directory takes precedence.
+  'default.acl': '',
   'data/cert.pem': CERTIFICATE,
   'data/key.pem': PRIVATE_KEY,
   'data/other.pem': OTHER_CERTIFICATE,
@@ -64,6 +66,7 @@ const RUNTIME_DIRECTIVES = [
   'requirepass ""',
   'protected-mode no',
   'bind 127.0.0.1',
+  'bind ""',
   'port 0',
   'user default on >secret ~* &* +@all',
   'user default on nopass ~* +@all -@admin',
@@ -194,7 +197,13 @@ async function observe(program: readonly string[], source: Source, lines: readon
     ...(source === 'the command line' ? toOptions(atStart) : ['redis.conf']),
   ]);
   const ready = await server.waitForOutput(/ready to accept/i).catch(() => undefined);
-  if (ready === undefined) return { log: '', portCount: 0, allowed: [], exit: 'refuses to start' };
+  if (ready === undefined)
+    return {
+      refusal: (await server.waitForExit()).stderr,
+      portCount: 0,
+      allowed: [],
+      exit: 'refuses to start',
+    };
   const admin = await open(socket);
   for (const [name = '', ...values] of later.map(toWords))
     await admin.call(...(name === 'user' ? ['ACL', 'SETUSER'] : ['CONFIG', 'SET', name]), ...values);
@@ -203,7 +212,7 @@ async function observe(program: readonly string[], source: Source, lines: readon
   server.process.kill('SIGTERM');
   const { code } = await server.waitForExit();
   return {
-    log: ready.input,
+    refusal: '',
     portCount,
     allowed,
     exit: `code ${code}, saved: ${existsSync('data/dump.rdb')}`,
@@ -222,12 +231,15 @@ async function compare(source: Source, lines: readonly string[]): Promise<void> 
   if (lines.length === 1) expect(redis.exit).toBe('code 0, saved: true');
   const isDebugOnByDefault = !lines.some((line) => line.startsWith('enable-debug-command'));
   const isExcused = (action: string): boolean =>
-    isDebugOnByDefault &&
-    action.includes('DEBUG') &&
-    (action.startsWith('local') || ours.log.includes('DEBUG is enabled'));
+    isDebugOnByDefault && action.includes('DEBUG') && action.startsWith('local');
+  // redis-server lets anyone in if the ACL rules cancel requirepass.
+  if (ours.refusal.includes('requirepass would have no effect')) {
+    expect(lines.join()).toMatch(/(?=.*(requirepass secret|include))(?=.*(app\.acl|default on nopass))/);
+    return;
+  }
   expect(ours.exit).toBe(redis.exit);
   expect(ours.allowed.filter((action) => !isExcused(action))).toEqual(redis.allowed);
-  expect(ours.portCount).toBe(redis.portCount + (ours.log.includes('--no-port') ? 1 : 0));
+  expect(ours.portCount).toBe(redis.portCount);
 }
 
 function fromEachSource(lines: readonly string[]): readonly (readonly [Source, readonly string[]])[] {
@@ -238,13 +250,18 @@ function fromEachSource(lines: readonly string[]): readonly (readonly [Source, r
 const PAIRS = DIRECTIVES.flatMap((first, index) =>
   DIRECTIVES.slice(index + 1).map((second) => [first, second]),
 );
+/** These cases are never left out of a sample. */
+const KEY_CASES: readonly (readonly [Source, readonly string[]])[] = [
+  ['a file', ['requirepass secret', 'aclfile app.acl']],
+  ['a file', ['aclfile default.acl', 'protected-mode no']],
+  ['a file', ['bind ""']],
+  ['the command line', ['requirepass secret', 'port 0']],
+];
 const CASES: readonly (readonly [Source, readonly string[]])[] = [
   ...DIRECTIVES.map((line) => fromEachSource([line])).flatMap((cases, index) =>
     quickOrFull([cases[index % cases.length]!], cases),
   ),
   ['a file', [VERSION_GAP, CIPHERS]],
-  ['a file', ['requirepass secret', 'aclfile app.acl']],
-  ['the command line', ['requirepass secret', 'port 0']],
   ['the command line', ['include d/*/*.conf', 'requirepass secret']],
   ['the command line', ['protected-mode no', 'user app on >app-secret ~* +@all -acl -script']],
   ['CONFIG SET', ['requirepass secret', 'user default on nopass ~* +@all -@admin']],
@@ -261,48 +278,62 @@ describe.skipIf(findOnPath('redis-server') === undefined || !canCreateNamespace(
     });
     afterAll(() => namespace.close());
 
-    it.each(sampleCases(CASES, 15))(
+    it.each([...KEY_CASES, ...sampleCases(CASES, 13)])(
       'allows what redis-server allows, configured by %s with %j',
       (source, lines) => compare(source, lines),
     );
 
     it.each([
-      [
-        ['dir data', 'requirepass secret', 'aclfile app.acl'],
-        /requirepass has no effect.*now has no password/,
-      ],
       [['requirepass secret', 'user default on >other'], /requirepass has no effect/],
       [[...BASE, 'no-port', 'protected-mode no'], /anyone who can reach 0.0.0.0/],
       [['include missing/*.conf'], /matches no files/],
-      [['bind ""'], /bind is empty/],
-      [['tls-replication yes'], /any publicly trusted certificate/],
-      [['dir data', 'aclfile default.acl'], /redis-server would read .*data.default.acl/],
     ])('warns of %j', async (lines, warning) => {
-      enterProject({ ...FILES, 'default.acl': '' });
+      enterProject(FILES);
       expect((await serve(...lines)).log).toMatch(warning);
     });
 
     it('opens only the TLS port with --no-port, and has nothing to warn of', async () => {
       enterProject(FILES);
-      const { log } = await serve(
-        ...BASE,
-        'no-port',
-        'aclfile default.acl',
-        'enable-debug-command no',
-        'maxclients 100',
-      );
+      const { log } = await serve(...BASE, 'no-port', 'aclfile default.acl', 'maxclients 100');
       expect(log).not.toContain(' # ');
       expect(namespace.listPorts()).toEqual([{ port: TLS_PORT, isLoopback: false }]);
     });
 
-    it('keeps the port of --port 0 on loopback after CONFIG SET bind and CONFIG REWRITE', async () => {
-      enterProject({ 'redis.conf': 'unixsocket admin.sock' });
-      await start([...tidelock, 'serve', 'redis.conf', '--port', '0']).waitForOutput(/Ready/);
+    it('keeps an empty bind through CONFIG SET port and CONFIG REWRITE, until it gets an address', async () => {
+      enterProject({ 'redis.conf': 'unixsocket admin.sock\nbind ""' });
+      await start([...tidelock, 'serve', 'redis.conf']).waitForOutput(/Ready/);
       const admin = await open('admin.sock');
-      expect(await admin.call('CONFIG', 'SET', 'bind', '0.0.0.0')).toBe('+OK\r\n');
-      expect(namespace.listPorts()).toMatchObject([{ isLoopback: true }]);
+      expect(await admin.call('CONFIG', 'SET', 'port', '7000')).toBe('+OK\r\n');
       await admin.call('CONFIG', 'REWRITE');
-      expect(readFileSync('redis.conf', 'utf8')).toMatch(/^port 0$/m);
+      expect(readFileSync('redis.conf', 'utf8')).toMatch(/^bind ""$/m);
+      expect(namespace.listPorts()).toEqual([]);
+      expect(await admin.call('CONFIG', 'SET', 'bind', '127.0.0.1')).toBe('+OK\r\n');
+      expect(namespace.listPorts()).toEqual([{ port: 7000, isLoopback: true }]);
+    });
+
+    it.each([
+      ['maxmemory 100mb', true],
+      ['save ""', false],
+      ['save ""\nsave 3600 1', true],
+      ['save ""\nappendonly yes', true],
+      ['save ""\nshutdown-on-sigterm save', true],
+      ['shutdown-on-sigterm nosave', false],
+      ['dir data\ndbfilename other.rdb', true],
+    ])('with the file %j, keeps a key over SIGTERM as redis-server does: %s', async (text, isKept) => {
+      const increment = async (program: readonly string[]): Promise<string> => {
+        const server = start([...program, 'redis.conf']);
+        await server.waitForOutput(/ready to accept/i);
+        const reply = await (await open(namespace.pathTo('local', PORT))).call('INCR', 'starts');
+        server.process.kill('SIGTERM');
+        await server.waitForExit();
+        return reply;
+      };
+      enterProject({ ...FILES, 'redis.conf': text });
+      // Each server starts from the files that the other one has left.
+      const replies: string[] = [];
+      for (const program of [['redis-server'], [...tidelock, 'serve'], ['redis-server']])
+        replies.push(await increment(program));
+      expect(replies).toEqual((isKept ? [1, 2, 3] : [1, 1, 1]).map((count) => `:${count}\r\n`));
     });
 
     it.each([
@@ -338,16 +369,20 @@ describe.skipIf(findOnPath('redis-server') === undefined || !canCreateNamespace(
     it.each(['requirepass secret', 'protected-mode no'])(
       'serves remote clients through sentinels with --%s',
       async (line) => {
-        await start([...tidelock, 'sentinel', ...toOptions(['host 0.0.0.0', line])]).waitForOutput(
-          /DEBUG is enabled.*sentinels have no password.*Ready/s,
-        );
+        await start([...tidelock, 'sentinel', ...toOptions(['host 0.0.0.0', line])]).waitForOutput(/Ready/);
         const sentinel = await open(namespace.pathTo('remote', SENTINEL_PORT));
+        const hasPassword = line.startsWith('requirepass');
+        if (hasPassword) {
+          expect(await sentinel.call('SENTINEL', 'FAILOVER', 'mymaster')).toMatch(/^-NOAUTH/);
+          await sentinel.call('AUTH', 'secret');
+        }
         for (const subcommand of ['get-master-addr-by-name', 'master', 'replicas', 'sentinels'])
           expect(await sentinel.call('SENTINEL', subcommand, 'mymaster')).toContain(HOSTS.remote);
         expect(await findAllowedCommands(connect(namespace.pathTo('remote', PORT)), 'AUTH secret')).toContain(
           'SET key 1',
         );
         const subscriber = await open(namespace.pathTo('remote', SENTINEL_PORT));
+        if (hasPassword) await subscriber.call('AUTH', 'secret');
         await subscriber.call('SUBSCRIBE', '+switch-master');
         await sentinel.call('SENTINEL', 'FAILOVER', 'mymaster');
         expect(await subscriber.read()).toContain(`mymaster ${HOSTS.remote} ${PORT} ${HOSTS.remote} `);
@@ -376,7 +411,7 @@ describe.skipIf(findOnPath('redis-server') === undefined || !canCreateNamespace(
     it.each([`cluster --port ${PORT}`, 'sentinel'])(
       'applies the access options of tidelock %s',
       async (command) => {
-        const options = toOptions(['host 0.0.0.0', 'protected-mode no', 'enable-debug-command local']);
+        const options = toOptions(['host 0.0.0.0', 'protected-mode no']);
         await start([...tidelock, ...toWords(command), ...options]).waitForOutput(
           /no password is set.*Ready/s,
         );

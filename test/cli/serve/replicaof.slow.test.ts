@@ -21,7 +21,7 @@ beforeAll(async () => {
 
 /** Starts a server, and returns a client and a function that stops it. */
 async function serve(...options: readonly string[]) {
-  const server = tidelock.start(['serve', '--port', '0', ...options]);
+  const server = tidelock.start(['serve', '--port', String(await freePort()), ...options]);
   const [, port] = await server.waitForOutput(/Ready to accept connections on \S+:(\d+)\n/);
   const client = await RawConnection.connect(Number(port));
   const end = async (): Promise<void> => {

@@ -104,7 +104,7 @@ describe('the startup warning about network exposure', () => {
     'is printed only if a non-loopback address has no password (bind %j, settings %j)',
     (hosts, settings, text) => {
       const { core } = new Engine({ config: settings });
-      const [notice] = exposureWarnings(core, hosts, { isDebugChosen: true });
+      const [notice] = exposureWarnings(core, hosts);
       if (text === undefined) expect(notice).toBeUndefined();
       else expect(notice).toMatch(text);
     },

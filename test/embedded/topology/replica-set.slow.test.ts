@@ -9,6 +9,7 @@ import * as redis5 from 'redis5';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ReplicaSet, type ReplicaSetOptions } from '../../../src/index.ts';
 import { until } from '../../support/until.ts';
+import { RawConnection } from '../../support/wire/raw-connection.ts';
 
 async function start(options: ReplicaSetOptions = {}): Promise<ReplicaSet> {
   const group = await ReplicaSet.start({ replicas: 2, ...options });
@@ -32,6 +33,21 @@ describe('ReplicaSet', () => {
       ['replica', 'v'],
     ]);
     expect(sentinels).toHaveLength(3);
+  });
+
+  it('passes sentinelPassword on to ioredis and node-redis, and refuses clients without it', async () => {
+    const group = await start({ password: 'secret', sentinelPassword: 'other' });
+    const anonymous = await RawConnection.connect(group.sentinels[0]!.port);
+    const redis = new Redis(group.ioredis());
+    const nodeRedis = await redis6.createSentinel(group.nodeRedis()).connect();
+    onTestFinished(async () => {
+      anonymous.close();
+      redis.disconnect();
+      await nodeRedis.destroy();
+    });
+    expect(await anonymous.call('SENTINEL', 'FAILOVER', 'mymaster')).toMatch(/^-NOAUTH/);
+    await redis.set('k', 'v');
+    expect(await nodeRedis.get('k')).toBe('v');
   });
 
   it('fails over when the master is killed, and the old master rejoins as a replica', async () => {

@@ -44,7 +44,7 @@ export class Config {
   unixsocketperm = 0;
   databases = 16;
   /** Which clients may use DEBUG. */
-  'enable-debug-command': AccessLevel = 'yes';
+  'enable-debug-command': AccessLevel = 'local';
   /** Which clients may change protected settings such as `dbfilename`. */
   'enable-protected-configs': AccessLevel = 'no';
   hz = 10;

@@ -4,8 +4,6 @@ export interface ServerFiles {
   readonly configurationPath?: string;
   /** The highest `maxclients` that the limit on open files allows. */
   readonly maxClientsLimit?: number;
-  /** The free port that `--port 0` has picked beside a TLS port or a Unix socket. It ignores `bind`. */
-  readonly loopbackOnlyPort?: number;
   /** Implements CONFIG REWRITE. @throws Error if the file can't be written */
   readonly rewriteConfiguration?: () => void;
   /**

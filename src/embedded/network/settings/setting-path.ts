@@ -4,10 +4,11 @@ import { isAbsolute, join } from 'node:path';
 import { bytes, toText } from '../../../base/bytes.ts';
 
 /**
- * Resolves a relative path against the data directory, because that is redis-server's working directory. A file that
- * exists in our own working directory takes precedence.
+ * Resolves a relative path against the data directory, because that is redis-server's working directory. Our own
+ * working directory is only used for a file that exists there and not in the data directory.
  */
 export function pathOf(name: string, config: { readonly dir: string }): string {
   const dir = toText(bytes(config.dir));
-  return name === '' || dir === '' || isAbsolute(name) || existsSync(name) ? name : join(dir, name);
+  if (name === '' || dir === '' || isAbsolute(name)) return name;
+  return existsSync(name) && !existsSync(join(dir, name)) ? name : join(dir, name);
 }

@@ -39,10 +39,19 @@ export function readServerTlsOptions(config: Config): TlsOptions {
 
 /**
  * Like redis-server, a replica verifies who signed the master's certificate, but not its host name.
- * @throws Error that says which file cannot be read
+ * @throws Error if no CA is set, or that says which file cannot be read
  */
 export function readReplicaTlsOptions(config: Config): ConnectionOptions {
+  checkReplicaAuthorities(config);
   return { ...readContextOptions(config, 'client-'), checkServerIdentity: () => undefined };
+}
+
+/** @throws Error if no CA is set, because Node would then accept a master with any publicly trusted certificate */
+export function checkReplicaAuthorities(config: Config): void {
+  if (getTlsSetting(config, 'ca-cert-file') === '' && getTlsSetting(config, 'ca-cert-dir') === '')
+    throw new Error(
+      "tls-replication requires the CA that signed the master's certificate: set tls-ca-cert-file or tls-ca-cert-dir",
+    );
 }
 
 /** @param prefix selects the preferred certificate and key. The server's are used if those aren't set */

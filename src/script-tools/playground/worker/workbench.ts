@@ -192,6 +192,8 @@ export class ScriptWorkbench {
     const engine = new Engine({
       clock: 'manual',
       startMs: nowMs,
+      // The page's clients have no loopback address.
+      config: { 'enable-debug-command': 'yes' },
       ...(server !== '' && { compat: server as CompatServer }),
     });
     if (this.#dataset !== undefined) restoreDataset(engine, this.#dataset);

@@ -38,6 +38,7 @@ describe('DEBUG with enable-debug-command local', () => {
     ['in-process', true],
     ['/run/redis.sock:0', true],
     ['127.0.0.1:50000', true],
+    ['127.0.0.2:50000', true],
     ['[::1]:50000', true],
     ['[::ffff:127.0.0.1]:50000', true],
     ['192.0.2.7:50000', false],

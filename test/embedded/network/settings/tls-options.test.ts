@@ -3,6 +3,7 @@ import tls from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
 import { readReplicaTlsOptions } from '../../../../src/embedded/network/settings/tls-options.ts';
 import { Engine } from '../../../../src/index.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 it.each([
   ['tls-ciphers', 'AES128-SHA', 'TLS_AES_256_GCM_SHA384:AES128-SHA'],
@@ -12,6 +13,10 @@ it.each([
   onTestFinished(() => void Object.assign(tls, { DEFAULT_CIPHERS }));
   tls.DEFAULT_CIPHERS = 'TLS_AES_256_GCM_SHA384:AES256-SHA';
   const engine = new Engine();
-  engine.call('CONFIG', 'SET', name, value);
+  engine.call('CONFIG', 'SET', name, value, 'tls-ca-cert-dir', createTemporaryDirectory());
   expect(readReplicaTlsOptions(engine.core.config)).toMatchObject({ ciphers });
+});
+
+it('refuses to replicate without a CA, instead of trusting the public ones', () => {
+  expect(() => readReplicaTlsOptions(new Engine().core.config)).toThrow('tls-replication requires the CA');
 });

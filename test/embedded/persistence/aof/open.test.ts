@@ -28,6 +28,17 @@ const info = (engine: Engine, field: string): string | undefined =>
 const aofPath = (name: string): string => join(dir, 'appendonlydir', name);
 
 describe('a data directory with an AOF', () => {
+  it.each(['\n', '\r', '\r\r\n'])('is refused with the cause if its line ends became %j', async (lineEnd) => {
+    const first = await open({ appendonly: true });
+    first.call('SET', 'a', 1);
+    await first.close();
+    const path = aofPath('appendonly.aof.1.incr.aof');
+    const converted = readFileSync(path, 'latin1').replaceAll('\r\n', lineEnd);
+    writeFileSync(path, converted, 'latin1');
+    await expect(open()).rejects.toThrow("its lines don't end with CRLF");
+    expect(readFileSync(path, 'latin1')).toBe(converted);
+  });
+
   it('restores all data, and keeps the AOF enabled without the appendonly option', async () => {
     const first = await open({ appendonly: true });
     first.call('SET', 'a', 1);

@@ -48,6 +48,7 @@ const KEPT_SUFFIX_PATTERN = /\.(outdated|superseded).*/;
 const KEEPS_SNAPSHOT = `aof, keeps ${SNAPSHOT}`;
 const KEEPS_AOF = `snapshot, keeps ${AOF}`;
 const UNNAMED = { ours: [KEEPS_SNAPSHOT, KEEPS_SNAPSHOT, KEEPS_AOF], theirs: ['aof', 'snapshot'] } as const;
+const FROM_REDIS = { ...UNNAMED, ours: ['refuses', KEEPS_SNAPSHOT, KEEPS_AOF] } as const;
 const NAMED = { ours: ['aof', 'aof', KEEPS_SNAPSHOT], theirs: ['aof', 'snapshot'] } as const;
 const TRUSTS_AOF = {
   ours: [KEEPS_SNAPSHOT, KEEPS_SNAPSHOT, KEEPS_SNAPSHOT],
@@ -55,7 +56,7 @@ const TRUSTS_AOF = {
 } as const;
 const BOTH_KEEPS_SNAPSHOT = `both, keeps ${SNAPSHOT}`;
 const SAME_DATA_FROM_REDIS = {
-  ours: [BOTH_KEEPS_SNAPSHOT, BOTH_KEEPS_SNAPSHOT, `both, keeps ${AOF}`],
+  ours: ['refuses', BOTH_KEEPS_SNAPSHOT, `both, keeps ${AOF}`],
   theirs: ['both', 'both'],
 } as const;
 
@@ -177,7 +178,7 @@ const ROWS: readonly Row[] = [
     title: "tidelock's AOF, and a snapshot that redis wrote later",
     prepare: (dir) =>
       tidelock(dir, true, 'SET k aof; SAVE').then(() => redis(dir, false, 'SET k snapshot; SAVE')),
-    ...UNNAMED,
+    ...FROM_REDIS,
   },
   {
     title: "tidelock's AOF, which redis has continued and saved",
@@ -234,16 +235,20 @@ const ROWS: readonly Row[] = [
     prepare: (dir) => redis(dir, true, AGREE),
     ...SAME_DATA_FROM_REDIS,
   },
-  { title: "redis's AOF, and its older snapshot", prepare: (dir) => redis(dir, true, DIVERGE), ...UNNAMED },
+  {
+    title: "redis's AOF, and its older snapshot",
+    prepare: (dir) => redis(dir, true, DIVERGE),
+    ...FROM_REDIS,
+  },
   {
     title: "redis's AOF, and its newer snapshot",
     prepare: (dir) => redis(dir, true, 'SET k aof; CONFIG SET appendonly no; SET k snapshot; SAVE'),
-    ...UNNAMED,
+    ...FROM_REDIS,
   },
   {
     title: "redis's AOF, and a snapshot from tidelock",
     prepare: (dir) => tidelock(dir, false, 'SET k snapshot; SAVE').then(() => redis(dir, true, 'SET k aof')),
-    ...UNNAMED,
+    ...FROM_REDIS,
   },
   {
     title: 'a single-file AOF, and a snapshot',
@@ -251,11 +256,7 @@ const ROWS: readonly Row[] = [
       await redis(dir, false, 'SET k snapshot; SAVE');
       writeFileSync(join(dir, SINGLE_FILE), encodeCommands('SET k aof'));
     },
-    ours: [
-      `aof, keeps ${SINGLE_FILE} and ${SNAPSHOT}`,
-      `aof, keeps ${SINGLE_FILE} and ${SNAPSHOT}`,
-      `snapshot, keeps ${SINGLE_FILE}`,
-    ],
+    ours: ['refuses', `aof, keeps ${SINGLE_FILE} and ${SNAPSHOT}`, `snapshot, keeps ${SINGLE_FILE}`],
     theirs: ['aof', 'snapshot'],
   },
   {

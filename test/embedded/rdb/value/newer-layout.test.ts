@@ -178,9 +178,12 @@ describe('RESTORE without compat', () => {
   });
 });
 
-it('reports the module metadata and the eviction protection of a key, and loads the key', () => {
+it('needs skipModules to load a key without its module metadata, and reports what it drops', () => {
   const metadata = join(0xf3, 1, Buffer.from('kmet'), 2, 5, 0);
-  expect(read(fileOf('REDIS0017', 0xf1, metadata))).toEqual({
+  const file = fileOf('REDIS0017', 0xf1, metadata);
+  expect(() => read(file)).toThrow(/after.* has metadata that a module attached.*set skipModules/);
+  expect(read(fileOf('REDIS0017', 0xf1)).keys.size).toBe(1);
+  expect(read(file, true)).toEqual({
     keys: new Map([['after', 'it']]),
     dropped: ['after: the protection from eviction', 'after: the metadata that modules attached'],
   });

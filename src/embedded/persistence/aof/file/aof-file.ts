@@ -5,10 +5,17 @@
 import type { ByteString } from '../../../../base/bytes.ts';
 import { type DiskProcedure, yieldOperation } from '../../disk/disk-operation.ts';
 import { InputFile } from '../../disk/input-file.ts';
+import { AofFileError } from './aof-file-error.ts';
 import { CHECKSUM_LINE_LENGTH, CHECKSUM_LINE_PATTERN, isChecksumLine } from './batch.ts';
 import { matchesChecksum } from './checksum.ts';
 import { CommandReader } from './command-reader.ts';
-import { isSelect, isTruncatedWrite, wasAppendedAfterCrash } from './corruption.ts';
+import {
+  hasChangedLineEnds,
+  isSelect,
+  isTruncatedWrite,
+  LINE_END_SAMPLE_BYTES,
+  wasAppendedAfterCrash,
+} from './corruption.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 /** An unreadable tail longer than this can't result from one crash, so it is treated as corruption. */
@@ -50,7 +57,7 @@ export interface AofFileStatus {
   readonly state: 'whole' | 'cut' | 'damaged';
 }
 
-/** Passes every intact command group to `visit`. @throws Error if the disk fails or `visit` throws */
+/** Passes every intact command group to `visit`. @throws Error if the disk fails, `visit` throws, or the line ends were converted */
 export function* readAofFile(
   path: string,
   visit: GroupVisitor,
@@ -62,6 +69,14 @@ export function* readAofFile(
     const view = new FileWindow(file, size, onRead);
     const { intactBytes, endsInBatch } = yield* readGroups(view, { start, isBase }, visit);
     if (intactBytes === size) return { size, intactBytes, state: 'whole' };
+    yield* view.ensureBuffered(intactBytes, LINE_END_SAMPLE_BYTES);
+    // This is no damage that truncating could repair: that would discard every write from here on.
+    if (hasChangedLineEnds(view.bytesFrom(intactBytes)))
+      throw new AofFileError(
+        path,
+        `its lines don't end with CRLF from byte ${intactBytes} on, so an editor, Git or a file transfer has probably converted them. Nothing was changed. Copy the original again, as a binary file`,
+        intactBytes,
+      );
     if (endsInBatch) return { size, intactBytes, state: 'cut' };
     if (size - intactBytes > MAX_TRUNCATED_TAIL_BYTES) return { size, intactBytes, state: 'damaged' };
     yield* view.ensureBuffered(intactBytes, size - intactBytes);

@@ -23,6 +23,16 @@ const SECTOR_BYTES = 512;
 const MAX_CHECKSUM_PASSES = 8;
 const COMMAND_START_PATTERN = /\r\n\*\d{1,7}\r\n\$\d/;
 
+/** An annotation or the start of a command, in which a line ends with LF, CR or CR CR LF instead of CRLF. */
+const CHANGED_LINE_END_PATTERN = /^(?:#[^\r\n]*[\r\n]+)*\*\d+(?:\n|\r|\r\r\n)\$/;
+/** Enough for a few annotations and a command's first line. */
+export const LINE_END_SAMPLE_BYTES = 256;
+
+/** Whether an editor, Git or a file transfer has converted the line ends. @param rest the first unreadable bytes */
+export function hasChangedLineEnds(rest: Buffer): boolean {
+  return CHANGED_LINE_END_PATTERN.test(rest.subarray(0, LINE_END_SAMPLE_BYTES).latin1Slice());
+}
+
 /**
  * Whether the unreadable part of a file is just a truncated write.
  * @param rest the file's contents from `offset` to the end
