@@ -156,10 +156,17 @@ async function forEachCall(scenario: Scenario, createTrial: (dir: string) => Tri
 const listLockFiles = (dir: string): string[] =>
   readdirSync(dir).flatMap((name) => (name.endsWith('.lock') ? [join(dir, name)] : []));
 
-async function readList(dir: string): Promise<string[]> {
+async function readList(dir: string, scenario?: Scenario): Promise<string[]> {
   // If an engine failed to remove its lock file, the next one would wait for ten seconds.
   for (const path of listLockFiles(dir)) rmSync(path);
-  await using engine = await Engine.open({ dir, save: '', onLog() {} });
+  // Beside a snapshot, another server's AOF only opens with the setting that the interrupted start had.
+  const { appendonly } = scenario?.prepare === createSingleFileAof ? scenario : {};
+  await using engine = await Engine.open({
+    dir,
+    save: '',
+    onLog() {},
+    ...(appendonly !== undefined && { appendonly }),
+  });
   return engine.call('LRANGE', 'list', 0, -1) as string[];
 }
 
@@ -179,7 +186,9 @@ it.each([
       onWrite: (value, write) => write() && acknowledged.push(value),
       async check() {
         // A write that returned an error may still have been stored.
-        expect((await readList(dir)).filter((value) => acknowledged.includes(value))).toEqual(acknowledged);
+        expect(
+          (await readList(dir, SCENARIOS[title])).filter((value) => acknowledged.includes(value)),
+        ).toEqual(acknowledged);
       },
     };
   }),

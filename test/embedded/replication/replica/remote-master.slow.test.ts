@@ -5,6 +5,7 @@ import { ManualWorld } from '../../../../src/base/world.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { infoOf } from '../../../support/replication/engines.ts';
 import { startEngine } from '../../../support/replication/servers.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { until } from '../../../support/until.ts';
 
 /** The reply line that announces a full sync and precedes the snapshot. */
@@ -120,7 +121,7 @@ it('a replica reconnects after repl-timeout if its master never answers the TLS 
   onTestFinished(master.stop);
   const world = new ManualWorld();
   const { engine } = await startEngine({ world, config: { 'repl-timeout': 5 } });
-  engine.core.config['tls-replication'] = true;
+  engine.call('CONFIG', 'SET', 'tls-replication', 'yes', 'tls-ca-cert-dir', createTemporaryDirectory());
   engine.call('REPLICAOF', '127.0.0.1', master.port);
   await until('a second connection', () => {
     if (master.count() > 0) world.advance(1000);
