@@ -56,7 +56,7 @@ const PACKAGES: readonly (readonly [name: RegExp, importers: RegExp])[] = [
   [/^(@noble\/hashes|buffer)\//, /^base\/platform\//],
   [/^@exodus\/bytes\//, /^base\/file\/decode\.ts$/],
   [/^(commander|cli-progress)$/, /^cli\//],
-  [/^(js-tokens|get-tsconfig|tinyglobby|vscode|@codemirror\/|@lezer\/)/, /^(script-tools|cli)\//],
+  [/^(diff|js-tokens|get-tsconfig|tinyglobby|vscode|@codemirror\/|@lezer\/)/, /^(script-tools|cli)\//],
   [/^(get-tsconfig|fast-check|resolve\.exports|ioredis|redis|vitest)$/, /^test-tools\//],
 ];
 

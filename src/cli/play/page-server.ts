@@ -7,6 +7,8 @@ import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { readLimitedStream } from '../../base/file/read-limited.ts';
+import { MAX_SCRIPT_MB } from '../../script-tools/project/file/read-text.ts';
 
 export interface PageServer {
   /** The page's URL, including the token. */
@@ -41,7 +43,6 @@ export interface PageOptions {
 
 const HOST = '127.0.0.1';
 const TOKEN_BYTES = 16;
-const MAX_BODY_BYTES = 10_000_000;
 
 /**
  * Content security policies. The page allows inline `style` attributes, because browsers add them while the user types.
@@ -122,6 +123,10 @@ export function errorResponse(status: number, reason: string): PageResponse {
   return { status, body: `${reason}\n` };
 }
 
+export function jsonResponse(value: unknown): PageResponse {
+  return { status: 200, headers: { 'content-type': 'application/json' }, body: JSON.stringify(value) };
+}
+
 /** Checks the URL, host and token. Returns the parsed request, or the error response. */
 function parseRequest(
   request: IncomingMessage,
@@ -158,12 +163,12 @@ async function respondTo(
 }
 
 async function readBody(request: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    chunks.push(chunk);
-    length += chunk.length;
-    if (length > MAX_BODY_BYTES) throw new Error('The script is too large to save: the limit is 10 MB.');
-  }
-  return Buffer.concat(chunks).toString();
+  const body = await readLimitedStream(request.iterator({ destroyOnReturn: false }), MAX_SCRIPT_MB).catch(
+    (error: Error) => {
+      // The browser only reads the response once it has sent the whole request.
+      request.resume();
+      throw new Error(`Cannot write the script: ${error.message}.`);
+    },
+  );
+  return body.toString();
 }

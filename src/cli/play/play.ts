@@ -15,7 +15,13 @@ import { openEngine } from '../debug/target/target.ts';
 import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
 import { datasetOf } from './dataset.ts';
 import { type CaptureOptions, captureLastCall, readSavedCall } from './last-call.ts';
-import { type PageOptions, type PageRequest, type PageResponse, servePage } from './page-server.ts';
+import {
+  jsonResponse,
+  type PageOptions,
+  type PageRequest,
+  type PageResponse,
+  servePage,
+} from './page-server.ts';
 import { ProjectFiles } from './project-files.ts';
 import { formatArguments } from './quote-argument.ts';
 import { guessSampleInput } from './sample-input.ts';
@@ -75,7 +81,7 @@ export async function createRequestHandler(
     (await files?.handleRequest(asked)) ??
     respondWithProject(asked, {
       input,
-      files: (await files?.paths()) ?? [],
+      files: (await files?.remainingPaths()) ?? [],
       ...(dataset !== undefined && { dataset }),
     });
 }
@@ -117,8 +123,7 @@ async function resolveScripts(
 }
 
 function respondWithProject({ path }: PageRequest, project: Project): PageResponse | undefined {
-  if (path !== 'project') return undefined;
-  return { status: 200, headers: { 'content-type': 'application/json' }, body: JSON.stringify(project) };
+  return path === 'project' ? jsonResponse(project) : undefined;
 }
 
 async function readData(options: DataOptions): Promise<NonNullable<Project['dataset']>> {

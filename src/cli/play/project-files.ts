@@ -3,15 +3,27 @@
  * file. Any other path is rejected, and `@include` can't leave the directory.
  */
 import { createHash } from 'node:crypto';
-import { realpathSync } from 'node:fs';
-import { stat, writeFile } from 'node:fs/promises';
+import { accessSync, constants, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, relative, sep } from 'node:path';
-import { fromText, toText } from '../../base/bytes.ts';
-import { readExpanded } from '../../embedded/scripting/include/expand.ts';
-import { readScriptFile, readText } from '../../script-tools/project/file/read-text.ts';
+import { fromBuffer, fromText, toText } from '../../base/bytes.ts';
+import { tryOrUndefined } from '../../base/error.ts';
+import { decodeText } from '../../base/file/decode.ts';
+import { checkSize } from '../../base/file/read-limited.ts';
+import { describeSystemError } from '../../base/system-error.ts';
+import { readExpandedSync } from '../../embedded/scripting/include/expand.ts';
+import type { DiskFile } from '../../script-tools/playground/protocol.ts';
+import { MAX_SCRIPT_MB, readScriptFile } from '../../script-tools/project/file/read-text.ts';
 import { findScripts } from '../../script-tools/project/find-scripts.ts';
-import { errorResponse, type PageRequest, type PageResponse } from './page-server.ts';
+import { replaceFile } from '../serve/replace-file.ts';
+import { findEncoder, normalizeLineEndings } from './file-format.ts';
+import { errorResponse, jsonResponse, type PageRequest, type PageResponse } from './page-server.ts';
 import { guessSampleInput } from './sample-input.ts';
+
+interface ReadFile {
+  readonly shown: DiskFile;
+  /** Undefined if the file can't be saved. */
+  readonly encode: ((text: string) => Buffer) | undefined;
+}
 
 export class ProjectFiles {
   readonly #pathOrGlob: string;
@@ -26,11 +38,20 @@ export class ProjectFiles {
     this.#hasUserData = hasUserData;
   }
 
+  /** @throws Error if there are no files */
   async paths(): Promise<readonly string[]> {
     return (await findScripts([this.#pathOrGlob])).map(({ path }) => path);
   }
 
-  /** Handles `file?path=…`. GET reads the file, and with `&sample` also makes up a call of it. PUT saves it, if `If-Match` contains its current version. */
+  /** Like `paths`, but the page must still load once all files are gone, because it may hold unsaved edits. */
+  remainingPaths(): Promise<readonly string[]> {
+    return this.paths().catch(() => []);
+  }
+
+  /**
+   * Handles `file?path=…`. GET reads the file, and with `&sample` also makes up a call of it. PUT saves it, if
+   * `If-Match` contains its current version. Both respond with a `DiskFile`.
+   */
   async handleRequest({
     path,
     query,
@@ -39,71 +60,74 @@ export class ProjectFiles {
     text,
   }: PageRequest): Promise<PageResponse | undefined> {
     if (path !== 'file') return undefined;
+    if (method !== 'GET' && method !== 'PUT')
+      return errorResponse(405, 'Only GET and PUT are allowed for a file.');
     const file = query.get('path') ?? '';
-    if (!(await this.paths()).includes(file))
-      return errorResponse(404, `${file} is not a Lua file in this project.`);
-    if (method === 'PUT') return this.#save(file, await text(), headers['if-match']);
-    if (method !== 'GET') return errorResponse(405, 'Only GET and PUT are allowed for a file.');
-    const { script, version, isWritable } = await this.#open(file);
-    if (headers['if-none-match'] === version) return { status: 304 };
-    return {
-      status: 200,
-      headers: {
-        etag: version,
-        ...(query.has('sample') && {
-          'x-sample': encodeURIComponent(
-            JSON.stringify(guessSampleInput(fromText(script), this.#hasUserData)),
-          ),
-        }),
-        ...(!isWritable && { 'x-read-only': 'true' }),
-      },
-      body: script,
+    const body = method === 'PUT' ? await text() : undefined;
+    const paths = await this.remainingPaths();
+    if (!paths.includes(file))
+      return errorResponse(404, `${file} is no longer in this project. To keep the script, download it.`);
+    if (body !== undefined) return this.#save(file, paths, { text: body, version: headers['if-match'] });
+    const { shown } = this.#read(file, paths);
+    const sample = query.has('sample') && {
+      sample: guessSampleInput(fromText(shown.text), this.#hasUserData),
     };
+    return jsonResponse({ ...shown, ...sample });
   }
 
   /** Reads a file together with everything that it includes. */
-  async #open(file: string): Promise<OpenFile> {
-    const { wasTranscoded } = readScriptFile(file);
-    const { text, includedFiles, includeErrors } = await readExpanded(file, async (each) => {
-      if (each !== file && !(await this.#mayInclude(each)))
-        throw new Error(`${each} is outside the directory`);
-      return readText(each, 'the script');
+  #read(file: string, paths: readonly string[]): ReadFile {
+    const { text: ownText, content } = readScriptFile(file);
+    const { text, includedFiles, includeErrors } = readExpandedSync(file, (each) => {
+      if (each === file) return ownText;
+      if (!this.#mayInclude(each, paths)) throw new Error(`${each} is outside the directory`);
+      return readScriptFile(each).text;
     });
     const notes = includeErrors.map((reason) => `\n-- Not included: ${reason}`).join('');
-    const script = toText(text) + notes;
-    const isWritable = includedFiles.size === 0 && !wasTranscoded && notes === '';
-    return { script, isWritable, version: `"${createHash('sha1').update(text, 'latin1').digest('hex')}"` };
+    const script = normalizeLineEndings(toText(text) + notes);
+    const version = `"${createHash('sha1').update(content).update(script).digest('hex')}"`;
+    const hasIncludes = includedFiles.size > 0 || notes !== '';
+    const encode = hasIncludes ? undefined : findEncoder(content);
+    const reason = hasIncludes
+      ? 'its @include lines are shown expanded'
+      : 'its file mixes line endings, such as CRLF and LF';
+    return { shown: { text: script, version, readOnlyReason: encode ? undefined : reason }, encode };
   }
 
   /**
    * Whether a file, after resolving symlinks, is inside the directory that the user named. If the user named a script
    * instead, the script's directory is used.
    */
-  async #mayInclude(file: string): Promise<boolean> {
-    const named = await stat(this.#pathOrGlob).catch(() => undefined);
-    if (named === undefined) return (await this.paths()).includes(file);
-    // In early releases of Node 20, `fs.promises.realpath` fails for long paths on Windows.
+  #mayInclude(file: string, paths: readonly string[]): boolean {
+    const named = tryOrUndefined(() => statSync(this.#pathOrGlob));
+    if (named === undefined) return paths.includes(file);
     const root = realpathSync.native(named.isDirectory() ? this.#pathOrGlob : dirname(this.#pathOrGlob));
     const path = relative(root, realpathSync.native(file));
     return !path.startsWith(`..${sep}`) && !isAbsolute(path);
   }
 
-  async #save(file: string, text: string, known: string | undefined): Promise<PageResponse> {
-    const { version, isWritable } = await this.#open(file);
-    if (!isWritable)
-      return errorResponse(
-        409,
-        `${file} cannot be saved from here, because it includes other files or is not UTF-8. Use your editor instead.`,
-      );
-    if (version !== known) return errorResponse(412, `${file} has changed on disk since you opened it.`);
-    await writeFile(file, text);
-    return { status: 200, headers: { etag: (await this.#open(file)).version } };
+  /** This is synchronous, so that no other request can save between the check of the version and the write. */
+  #save(
+    file: string,
+    paths: readonly string[],
+    edited: { text: string; version: string | undefined },
+  ): PageResponse {
+    const { shown, encode } = this.#read(file, paths);
+    if (shown.version !== edited.version)
+      return errorResponse(412, `${file} had changed on disk. Save it again.`);
+    if (encode === undefined)
+      return errorResponse(409, `${file} can't be saved, because ${shown.readOnlyReason}.`);
+    try {
+      const content = encode(edited.text);
+      // Only write what can be opened again.
+      checkSize(content.length, MAX_SCRIPT_MB);
+      decodeText(content);
+      // The rename in `replaceFile` would ignore that the file is write-protected.
+      accessSync(file, constants.W_OK);
+      replaceFile(file, fromBuffer(content));
+    } catch (error) {
+      return errorResponse(500, `Cannot write ${file}: ${describeSystemError(error)}.`);
+    }
+    return jsonResponse(this.#read(file, paths).shown);
   }
-}
-
-interface OpenFile {
-  readonly script: string;
-  readonly version: string;
-  /** Whether the page's text can be written back. That requires a UTF-8 file without includes. */
-  readonly isWritable: boolean;
 }

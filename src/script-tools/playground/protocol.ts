@@ -17,6 +17,8 @@ export interface Input {
   readonly server: string;
   /** The time of the engine's frozen clock, in milliseconds since the epoch. */
   readonly nowMs: number;
+  /** The data from a link. It replaces the project's data. */
+  readonly dataset?: Dataset | undefined;
 }
 
 /** Initial data from `--data` or from a test. Strings are binary, with one character per byte. */
@@ -41,6 +43,18 @@ export interface Project {
   readonly line?: number | undefined;
 }
 
+/** One version of a Lua file on disk, as the server reports it after a read or a save. */
+export interface DiskFile {
+  /** The script, with its includes expanded, LF line endings and no byte-order mark. */
+  readonly text: string;
+  /** A hash of the file. The server only saves over the version that the page names. */
+  readonly version: string;
+  /** Why the file can't be saved, as a clause such as `it mixes line endings`. */
+  readonly readOnlyReason?: string | undefined;
+  /** A made-up call of the script, if the page has asked for one. */
+  readonly sample?: Partial<Input>;
+}
+
 /** A Redis command that the script called. */
 export interface Command {
   /** The step during which the command was called. Each executed line is one step. */
@@ -57,7 +71,7 @@ export type Change = 'new' | 'gone' | 'changed';
 
 /** One row of a key's value: a hash field, a set member, a list element, a stream entry, or a whole string. */
 export interface ValueRow {
-  /** The field, member or stream ID. Empty for list elements and strings. */
+  /** The field, member or stream ID. Empty for strings, and for the elements of a list that is shown in full. */
   readonly name: string;
   readonly text: string;
   /** The value before the script ran, if it has changed. */
@@ -76,6 +90,8 @@ export interface Key {
   /** The rows that display the key's value. If there are too many to show, rows that have changed take priority. */
   readonly rows: readonly ValueRow[];
   readonly hiddenRowCount: number;
+  /** How many of the hidden rows have changed. */
+  readonly hiddenChangeCount: number;
 }
 
 /** The contents of the Data panel. */

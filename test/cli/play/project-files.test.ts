@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { PageResponse } from '../../../src/cli/play/page-server.ts';
 import { ProjectFiles } from '../../../src/cli/play/project-files.ts';
+import type { DiskFile } from '../../../src/script-tools/playground/protocol.ts';
 import { canCreateLinks } from '../../support/platform.ts';
 import { withSlashes } from '../../support/project-files.ts';
 import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
@@ -32,22 +33,44 @@ function ask(
   return files.handleRequest({ path: 'file', query, method, headers, text: async () => text });
 }
 
-const versionOf = (answer: PageResponse | undefined): string => answer?.headers?.etag ?? '';
+const read = async (path: string): Promise<DiskFile> => JSON.parse(`${(await ask(path))?.body}`);
+const save = (path: string, { version }: DiskFile, text: string) =>
+  ask(path, { method: 'PUT', headers: { 'if-match': version }, text });
+const utf16 = (text: string): Buffer => Buffer.from(`\uFEFF${text}`, 'utf16le');
 
 describe('the project files in the playground', () => {
-  it('can be read and saved, with ETags that detect unchanged files and conflicting edits', async () => {
-    const read = await ask('lua/a.lua');
-    expect(read).toMatchObject({ status: 200, body: "return 'ä'" });
-    expect(await ask('lua/a.lua', { headers: { 'if-none-match': versionOf(read) } })).toEqual({
-      status: 304,
-    });
-    const put = { method: 'PUT', headers: { 'if-match': versionOf(read) }, text: "return 'ö'" };
-    expect(await ask('lua/a.lua', put)).toMatchObject({ status: 200 });
-    expect(readFileSync(join(directory, 'lua/a.lua'), 'utf8')).toBe("return 'ö'");
-    expect(await ask('lua/a.lua', put)).toMatchObject({
-      status: 412,
-      body: expect.stringMatching(/changed on disk/),
-    });
+  it('are only saved over the version that was read, also by two requests at once', async () => {
+    const file = await read('lua/a.lua');
+    expect(file.text).toBe("return 'ä'");
+    const answers = await Promise.all(['1', '2'].map((text) => save('lua/a.lua', file, text)));
+    expect(answers.map((answer) => answer?.status).sort()).toEqual([200, 412]);
+    const winner = answers.find((answer) => answer?.status === 200);
+    expect(JSON.parse(`${winner?.body}`)).toEqual(await read('lua/a.lua'));
+    expect(await ask('lua/a.lua', { method: 'PUT', text: '3' })).toMatchObject({ status: 412 });
+  });
+
+  it.each<[string, (text: string) => Buffer]>([
+    ['CRLF', (text) => Buffer.from(text.replaceAll('\n', '\r\n'))],
+    ['CR', (text) => Buffer.from(text.replaceAll('\n', '\r'))],
+    ['a BOM', (text) => Buffer.from(`\uFEFF${text}`)],
+    ['UTF-16 with CRLF', (text) => utf16(text.replaceAll('\n', '\r\n'))],
+    ['big-endian UTF-16', (text) => utf16(text).swap16()],
+  ])('keep %s', async (_title, encode) => {
+    writeFileSync(join(directory, 'lua/a.lua'), encode('-- ä\nreturn 1'));
+    const file = await read('lua/a.lua');
+    expect(file.text).toBe('-- ä\nreturn 1');
+    await save('lua/a.lua', file, '-- 😀\nreturn 2\n');
+    expect(readFileSync(join(directory, 'lua/a.lua'))).toEqual(encode('-- 😀\nreturn 2\n'));
+  });
+
+  it.each([
+    ['mixed line endings', '--\r\n--\n', 'return 1', /mixes line endings/],
+    ['a NUL, which could not be opened again', 'return 1', '\0', /NUL character/],
+    ['too much text', 'return 1', '-'.repeat(2_000_001), /limit of 2 MB/],
+  ])('are not saved with %s', async (_title, before, text, reason) => {
+    writeFileSync(join(directory, 'lua/a.lua'), before);
+    expect((await save('lua/a.lua', await read('lua/a.lua'), text))?.body).toMatch(reason);
+    expect(readFileSync(join(directory, 'lua/a.lua'), 'utf8')).toBe(before);
   });
 
   it('are limited to the given directory', async () => {
@@ -68,12 +91,11 @@ describe('the project files in the playground', () => {
   );
 
   it('are shown with their includes expanded, and are then read-only', async () => {
-    const read = await ask('lua/whole.lua');
-    expect(read).toMatchObject({
-      body: '--- @include "a"\nreturn \'ä\'\nreturn 2',
-      headers: { 'x-read-only': 'true' },
+    const file = await read('lua/whole.lua');
+    expect(file).toMatchObject({
+      text: '--- @include "a"\nreturn \'ä\'\nreturn 2',
+      readOnlyReason: expect.stringMatching(/@include/),
     });
-    const put = { method: 'PUT', headers: { 'if-match': versionOf(read) }, text: 'return 3' };
-    expect(await ask('lua/whole.lua', put)).toMatchObject({ status: 409 });
+    expect(await save('lua/whole.lua', file, 'return 3')).toMatchObject({ status: 409 });
   });
 });

@@ -1,5 +1,5 @@
 /** Tests the playground in a real browser, as `tidelock play` serves it. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { brotliCompressSync, constants } from 'node:zlib';
@@ -7,7 +7,6 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { buildPlayground } from '../../../build/playground.ts';
 import { type PageServer, servePage } from '../../../src/cli/play/page-server.ts';
-import { createRequestHandler } from '../../../src/cli/play/play.ts';
 import { EXAMPLES } from '../../../src/script-tools/playground/example/all.ts';
 import { decodeLink, type LinkState } from '../../../src/script-tools/playground/page/link.ts';
 import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
@@ -171,6 +170,8 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
     await write("return string.rep('stuck', 1000)");
     await page.getByRole('button', { name: 'Stop' }).click();
     await page.getByText('so it was terminated').waitFor();
+    expect(await page.textContent('#place')).toBe('terminated');
+    await waitForLink({ script: "return string.rep('stuck', 1000)" });
     await write('return 42');
     await page.getByText('(integer) 42').waitFor();
   });
@@ -207,7 +208,7 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
     await write("return redis.call('INCR', 'n') + 41");
     await page.getByText('(integer) 42').waitFor();
     const coming = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'Download' }).click();
+    await page.getByRole('button', { name: 'Download page' }).click();
     const file = join(directory, 'saved.html');
     await (await coming).saveAs(file);
     const context = await browser.newContext({ offline: true });
@@ -325,35 +326,8 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
 
   it('pauses an infinite loop automatically and explains why', async () => {
     await write('while true do end');
+    await waitForLink({ script: 'while true do end', step: undefined });
     await page.getByText('It may contain an infinite loop.').waitFor();
-  });
-
-  it("saves a project's files and picks up external changes to them", async () => {
-    const project = join(directory, 'project');
-    mkdirSync(project);
-    writeFileSync(join(project, 'a.lua'), "return 'a'\r\n");
-    writeFileSync(join(project, 'b.lua'), "return redis.call('GET', KEYS[1]) or 'b'");
-    const handleRequest = await createRequestHandler([project], {});
-    const own = await servePage(directory, {
-      port: 0,
-      ...(handleRequest !== undefined && { handleRequest }),
-    });
-    await page.goto(`${own.url}?project`);
-    await page.locator('#now', { hasText: '"a"' }).waitFor();
-    await write("return 'new'\n");
-    await page.keyboard.press('Control+s');
-    await page.locator('#save:disabled').waitFor();
-    expect(readFileSync(join(project, 'a.lua'), 'utf8')).toBe("return 'new'\r\n");
-    await write("return 'not saved'");
-    await page.selectOption('#file', join(project, 'b.lua'));
-    await page.locator('#now', { hasText: '"b"' }).waitFor();
-    writeFileSync(join(project, 'b.lua'), "return 'from elsewhere'");
-    await page.locator('#now', { hasText: 'from elsewhere' }).waitFor();
-    await page.selectOption('#file', join(project, 'a.lua'));
-    await page.locator('#now', { hasText: 'not saved' }).waitFor();
-    // Otherwise the page would keep polling for changes.
-    await page.goto(server.url);
-    await own.close();
   });
 
   it('shows an error for commands that need sockets, which a browser lacks', async () => {

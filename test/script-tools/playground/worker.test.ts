@@ -112,7 +112,22 @@ describe('running a script in the playground', () => {
     [
       'a library without a function name',
       { script: "#!lua name=lib\nredis.register_function('f', function() return 1 end)" },
-      { isLibrary: true, reply: /no function ; it defines f/ },
+      { isLibrary: true, reply: /name the function to call; the library defines f/ },
+    ],
+    [
+      'a MULTI without EXEC',
+      { script: 'return 1', data: 'MULTI\nSET a 1' },
+      { setupErrors: [/MULTI has no EXEC/] },
+    ],
+    [
+      'data in another database',
+      { script: 'return 1', data: 'SELECT 1\nSET a 1' },
+      { setupErrors: [/wrote to database 1/] },
+    ],
+    [
+      "a link's damaged data",
+      { script: 'return 1', dataset: { keys: [{ name: 'a', payload: 'x', ttlMs: 0 }], functions: '' } },
+      { setupErrors: [/initial data couldn't be loaded/] },
     ],
   ])('reports an error for %s', async (_title, given, expected) => {
     const run = await new ScriptWorkbench().run({ ...INPUT, ...given }, always);

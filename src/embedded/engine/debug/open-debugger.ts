@@ -67,6 +67,8 @@ function loadLibrary({ scripts }: Core, source: ByteString, functionName: ByteSt
   const found = library?.functions.find((each) => each.name.toLowerCase() === functionName.toLowerCase());
   if (found === undefined) {
     const names = library?.functions.map((each) => each.name).join(', ');
+    if (functionName === '')
+      throw new ErrorReply(`ERR name the function to call; the library defines ${names}`);
     throw new ErrorReply(`ERR the library has no function ${functionName}; it defines ${names}`);
   }
   return [...found.flags];

@@ -1,7 +1,7 @@
 /**
  * The left half of the page: the editor, the lint diagnostics, and the fields for KEYS, ARGV and the setup commands.
  */
-import type { Input, PageDiagnostic, ProfileResult } from '../protocol.ts';
+import type { Dataset, Input, PageDiagnostic, ProfileResult } from '../protocol.ts';
 import { type Editor, type EditorCallbacks, makeEditor } from './editor.ts';
 import { element, elementById } from './element.ts';
 
@@ -15,6 +15,7 @@ export class InputForm {
     server: elementById('server', HTMLSelectElement),
   };
   #nowMs = Date.now();
+  #dataset: Dataset | undefined;
 
   constructor(callbacks: EditorCallbacks) {
     this.#editor = makeEditor(elementById('editor', HTMLElement), callbacks);
@@ -31,6 +32,7 @@ export class InputForm {
       data: data.value,
       server: server.value,
       nowMs: this.#nowMs,
+      dataset: this.#dataset,
     };
   }
 
@@ -39,12 +41,18 @@ export class InputForm {
     return [...this.#fields.server.options].map(({ value }) => value);
   }
 
+  /** Fills all fields but Server, which is the same for every script. */
   open(input: Partial<Input>): void {
-    const { script = '', nowMs = Date.now(), ...fields } = input;
+    const { script = '', nowMs = Date.now(), dataset } = input;
     this.#editor.open(script);
     this.#nowMs = nowMs;
-    for (const [name, field] of Object.entries(this.#fields))
-      field.value = fields[name as keyof typeof fields] ?? '';
+    this.#dataset = dataset;
+    for (const name of ['functionName', 'keys', 'args', 'data'] as const)
+      this.#fields[name].value = input[name] ?? '';
+  }
+
+  selectServer(server = ''): void {
+    this.#fields.server.value = server;
   }
 
   /** Shows the field for the function's name, which is needed only if the script is a function library. */
@@ -52,11 +60,11 @@ export class InputForm {
     elementById('function-field', HTMLElement).hidden = !isLibrary;
   }
 
-  /** Highlights the line that will run next. */
   selectLine(line: number): void {
     this.#editor.selectLine(line);
   }
 
+  /** Highlights the line that will run next. */
   highlightLine(line: number | undefined): void {
     this.#editor.highlightLine(line);
   }

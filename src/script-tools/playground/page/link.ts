@@ -3,7 +3,7 @@
  * browsers never send to a server. The fragment starts with a format version, such as `1.`. Newer versions may only add
  * fields, so an older page can still open the fields it knows.
  */
-import type { Input } from '../protocol.ts';
+import type { Dataset, Input } from '../protocol.ts';
 
 /** The state that a link contains. */
 export interface LinkState extends Input {
@@ -15,6 +15,10 @@ export interface LinkState extends Input {
   readonly typed?: string | undefined;
   /** The path of the open file, when `tidelock play` serves a project. */
   readonly file?: string | undefined;
+  /** The id of the tab that has that file open. */
+  readonly tab?: string | undefined;
+  /** The number of keys that the script started with, but that the sender left out. */
+  readonly omittedKeyCount?: number | undefined;
 }
 
 export interface DecodedLink {
@@ -24,12 +28,20 @@ export interface DecodedLink {
   readonly problem?: string;
 }
 
-const LINK_FORMAT_VERSION = 1;
+/** Version 2 added `dataset`. A link without one is written as version 1, which older pages open without a warning. */
+const LINK_FORMAT_VERSION = 2;
 const LINK_PATTERN = /^#(\d{1,9})\.([\w-]+)$/;
 /** The limit for a decompressed link, which guards against decompression bombs. */
-const MAX_DECOMPRESSED_LENGTH = 20_000_000;
+const MAX_DECOMPRESSED_BYTES = 20_000_000;
+
+class LinkTooLargeError extends Error {
+  override readonly message =
+    `The script and its data are too large for a link: the limit is ${MAX_DECOMPRESSED_BYTES / 1e6} MB.`;
+}
 
 const BROKEN_LINK_MESSAGE = 'This link is broken. Check that you copied all of it.';
+const OMITTED_DATA_MESSAGE =
+  "This link doesn't contain the data that the script started with, so the sender may have seen another reply.";
 const NEWER_VERSION_MESSAGE =
   'This link is from a newer version of the playground, so some of its settings were ignored.';
 
@@ -37,12 +49,12 @@ export function isLink(text: string): boolean {
   return LINK_PATTERN.test(text);
 }
 
+/** @throws Error with a message for the visitor, if the link would be too large to open */
 export async function encodeLink(saved: LinkState): Promise<string> {
-  const packed = await transformBytes(
-    new TextEncoder().encode(JSON.stringify(saved)),
-    new CompressionStream('deflate-raw'),
-  );
-  return `#${LINK_FORMAT_VERSION}.${toBase64(packed)}`;
+  const json = new TextEncoder().encode(JSON.stringify(saved));
+  if (json.length > MAX_DECOMPRESSED_BYTES) throw new LinkTooLargeError();
+  const packed = await transformBytes(json, new CompressionStream('deflate-raw'));
+  return `#${saved.dataset === undefined ? 1 : LINK_FORMAT_VERSION}.${toBase64(packed)}`;
 }
 
 /**
@@ -54,7 +66,10 @@ export async function decodeLink(link: string, servers: readonly string[]): Prom
   const { 1: version, 2: text = '' } = LINK_PATTERN.exec(link) ?? [];
   if (version === undefined) return { problem: BROKEN_LINK_MESSAGE };
   const isNewer = Number(version) > LINK_FORMAT_VERSION;
-  const found = await decompressFields(text).catch(() => undefined);
+  const found = await decompressFields(text).catch((error) =>
+    error instanceof LinkTooLargeError ? error : undefined,
+  );
+  if (found instanceof LinkTooLargeError) return { problem: found.message };
   const state = stateFromFields(found, servers);
   if (state === undefined)
     return {
@@ -63,7 +78,8 @@ export async function decodeLink(link: string, servers: readonly string[]): Prom
         : BROKEN_LINK_MESSAGE,
     };
   const isLess = found?.server !== undefined && found.server !== state.server;
-  return { state, ...((isNewer || isLess) && { problem: NEWER_VERSION_MESSAGE }) };
+  if (isNewer || isLess) return { state, problem: NEWER_VERSION_MESSAGE };
+  return state.omittedKeyCount ? { state, problem: OMITTED_DATA_MESSAGE } : { state };
 }
 
 type LinkFields = Readonly<Record<string, unknown>>;
@@ -76,6 +92,8 @@ async function decompressFields(text: string): Promise<LinkFields | undefined> {
 
 function stateFromFields(fields: LinkFields | undefined, servers: readonly string[]): LinkState | undefined {
   if (typeof fields?.script !== 'string') return undefined;
+  const { dataset } = fields;
+  if (dataset !== undefined && !isDataset(dataset)) return undefined;
   const text = (name: string): string => (typeof fields[name] === 'string' ? fields[name] : '');
   const count = (name: string): number | undefined => {
     const value = fields[name];
@@ -83,7 +101,7 @@ function stateFromFields(fields: LinkFields | undefined, servers: readonly strin
   };
   const server = text('server');
   return {
-    script: fields.script,
+    script: fields.script.replace(/\r\n?/g, '\n'),
     functionName: text('functionName'),
     keys: text('keys'),
     args: text('args'),
@@ -94,7 +112,17 @@ function stateFromFields(fields: LinkFields | undefined, servers: readonly strin
     example: text('example') || undefined,
     typed: text('typed') || undefined,
     file: text('file') || undefined,
+    tab: text('tab') || undefined,
+    omittedKeyCount: count('omittedKeyCount'),
+    dataset,
   };
+}
+
+function isDataset(value: unknown): value is Dataset {
+  const { keys, functions } = Object(value) as LinkFields;
+  const isKey = ({ name, payload, ttlMs }: LinkFields) =>
+    typeof name === 'string' && typeof payload === 'string' && typeof ttlMs === 'number';
+  return typeof functions === 'string' && Array.isArray(keys) && keys.map(Object).every(isKey);
 }
 
 async function transformBytes(
@@ -107,7 +135,7 @@ async function transformBytes(
   for (let next = await reader.read(); !next.done; next = await reader.read()) {
     chunks.push(next.value);
     length += next.value.length;
-    if (length > MAX_DECOMPRESSED_LENGTH) throw new RangeError('the link is too large after decompression');
+    if (length > MAX_DECOMPRESSED_BYTES) throw new LinkTooLargeError();
   }
   const whole = new Uint8Array(length);
   let at = 0;

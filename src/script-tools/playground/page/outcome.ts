@@ -113,7 +113,11 @@ export function renderData({ keys, hiddenKeyCount }: KeyList): readonly Node[] {
   ];
 }
 
-function renderKey({ name, type, size, ttlMs, change, rows, hiddenRowCount }: Key): Node {
+function renderKey({ name, type, size, ttlMs, change, rows, hiddenRowCount, hiddenChangeCount }: Key): Node {
+  const hiddenChanges =
+    change === 'changed' && hiddenChangeCount > 0
+      ? `, ${hiddenChangeCount.toLocaleString('en')} of them changed`
+      : '';
   const facts = [
     ...(type === 'string' ? [] : [formatTypeAndSize(type, size)]),
     ...(ttlMs === undefined ? [] : [`expires in ${formatDuration(ttlMs)}`]),
@@ -125,7 +129,7 @@ function renderKey({ name, type, size, ttlMs, change, rows, hiddenRowCount }: Ke
     element('h3', {}, name, element('small', {}, facts.join(' · '))),
     element('ul', {}, ...rows.map((part) => renderValueRow(part, change))),
     hiddenRowCount > 0
-      ? element('p', { class: 'quiet' }, `and ${hiddenRowCount.toLocaleString('en')} more`)
+      ? element('p', { class: 'quiet' }, `and ${hiddenRowCount.toLocaleString('en')} more${hiddenChanges}`)
       : undefined,
   );
 }

@@ -8,9 +8,9 @@ import type { FromWorker, Input, KeyList, ProfileResult, Project, Run, StepState
 import { ClientPanel } from './client-panel.ts';
 import { element, elementById } from './element.ts';
 import { EngineClient } from './engine-client.ts';
-import { FileBar } from './file-bar.ts';
+import { FileBar } from './file/file-bar.ts';
 import { InputForm } from './input-form.ts';
-import { decodeLink, encodeLink } from './link.ts';
+import { decodeLink, encodeLink, type LinkState } from './link.ts';
 import {
   renderCommands,
   renderCurrentStep,
@@ -19,8 +19,9 @@ import {
   showCost,
   showPreview,
 } from './outcome.ts';
-import { buildOfflinePage } from './saved-page.ts';
 import { ScriptMenu } from './script-menu.ts';
+import { ShareBar } from './share-bar.ts';
+import { registerShortcuts } from './shortcut.ts';
 import { Timeline } from './timeline.ts';
 
 /** The script runs once the user has stopped typing for this long. */
@@ -30,7 +31,7 @@ const MAX_LINK_LENGTH = 500_000;
 
 export class Playground {
   readonly #form = new InputForm({
-    onEdit: () => this.#scheduleDebouncedRun(),
+    onEdit: () => this.#onEdit(),
     queryWorker: (request) => this.#engineClient.query(request),
     seekLine: (line) => this.#engineClient.seekLine(line),
   });
@@ -45,6 +46,15 @@ export class Playground {
   });
   readonly #clientPanel = new ClientPanel(this.#engineClient, () => this.#form.input);
   readonly #menu = new ScriptMenu((input) => this.#switchTo(input));
+  readonly #shareBar = new ShareBar({
+    getState: () => this.#linkState,
+    getPath: () => this.#fileBar?.place.file ?? this.#scriptName,
+    showNotice: (text) => this.#showTransientNotice(text),
+  });
+  /** The file of a call that was recorded in a test. */
+  #scriptName: string | undefined;
+  /** Whether there is an edit that a reload would lose, because the URL doesn't contain it. */
+  #isUrlOutdated = false;
   #debounceTimer: number | undefined;
   #lastRun: Run | undefined;
   /** The step number that a shared link specifies. The page shows that step once the script has run. */
@@ -65,23 +75,28 @@ export class Playground {
     elementById('time', HTMLButtonElement).addEventListener('click', () =>
       this.#engineClient.profile(this.#form.input),
     );
-    elementById('download', HTMLButtonElement).addEventListener('click', () => void this.#download());
-    elementById('share', HTMLButtonElement).addEventListener('click', () => void this.#share());
+    window.addEventListener('beforeunload', (event) => {
+      if (this.#fileBar?.hasUnsavedEdits ?? this.#isUrlOutdated) event.preventDefault();
+    });
+    const save = (): void => void (this.#fileBar?.save() ?? this.#shareBar.downloadScript());
+    registerShortcuts({ 'Control+s': save, 'Meta+s': save });
     const kept = document.documentElement.dataset.link;
     elementById('download', HTMLButtonElement).hidden = kept !== undefined;
-    if (kept !== undefined && location.hash === '') history.replaceState(null, '', kept);
+    const link = location.hash || kept;
     if (location.search === '?project') await this.#openProject();
-    else if (location.hash.length > 1) await this.openLink(location.hash);
+    else if (link !== undefined) await this.openLink(link);
     else this.#openInput(this.#menu.selectScript(EXAMPLES[0]?.id));
   }
 
   run(): void {
     clearTimeout(this.#debounceTimer);
+    this.#shownStep = undefined;
+    // The script may never finish, so the URL can't wait for its result.
+    void this.#saveToUrl();
     this.#engineClient.run(this.#form.input);
   }
 
   #openInput(input: Partial<Input>): void {
-    this.#showNotice('');
     this.#form.open(input);
     this.#clientPanel.clear();
     this.run();
@@ -90,20 +105,25 @@ export class Playground {
   /** Opens a script from the menu. It pushes a browser history entry, so that Back returns to the previous script. */
   #switchTo(input: Partial<Input>): void {
     history.pushState(null, '', location.href);
+    this.#showNotice('');
     this.#openInput(input);
   }
 
-  /** Opens the link in a URL fragment. Falls back to the first example if the link is broken. */
+  /** Opens the link in a URL fragment. Falls back to the first example or the open file if the link is broken. */
   async openLink(hash: string): Promise<void> {
     const { state, problem = '' } = await decodeLink(hash, this.#form.servers);
-    if (state === undefined) this.#openInput(this.#menu.selectScript(EXAMPLES[0]?.id));
-    else {
-      this.#openInput(state);
-      this.#menu.selectMatching(this.#form.input, state.example);
+    this.#showNotice(problem);
+    if (state !== undefined) {
+      this.#form.selectServer(state.server);
       this.#linkedStep = state.step;
       this.#linkedCommands = state.typed;
     }
-    this.#showNotice(problem);
+    if (this.#fileBar !== undefined) return this.#fileBar.open(state);
+    if (state === undefined) return this.#openInput(this.#menu.selectScript(EXAMPLES[0]?.id));
+    this.#form.open(state);
+    this.#menu.selectMatching(this.#form.input, state.example);
+    this.#clientPanel.clear();
+    this.run();
   }
 
   /** Opens the project that `tidelock play` serves: Lua files, a dataset, or a script call recorded in a test. */
@@ -111,37 +131,36 @@ export class Playground {
     const {
       files,
       dataset,
-      input,
+      input = {},
       name,
-      caller = '',
+      caller,
       line,
     } = (await (await fetch('project')).json()) as Project;
-    if (dataset !== undefined) this.#engineClient.loadDataset(dataset);
+    if (dataset !== undefined) {
+      this.#engineClient.loadDataset(dataset);
+      // A recorded call has test data, but `--data` may be a copy of production.
+      this.#shareBar.offerDataset(dataset, caller !== undefined);
+    }
+    if (FileBar.isNeeded(files)) {
+      this.#fileBar = new FileBar(files, input, (shown) => this.#openInput(shown));
+      return location.hash === '' ? this.#fileBar.open() : this.openLink(location.hash);
+    }
     const { state } = await decodeLink(location.hash, this.#form.servers);
     this.#linkedStep = state?.step;
-    const onOpened = (given: Partial<Input>): void => {
-      this.#form.open(given);
-      this.run();
-    };
-    if (files.length === 0) {
-      onOpened({ ...input, ...state });
-      this.#showNotice(caller);
-      if (line !== undefined) this.#form.selectLine(line);
-      return this.#menu.saveDraft(this.#form.input, name);
-    }
-    const user = {
-      getInput: () => this.#form.input,
-      onOpened,
-      showNotice: (text: string) => this.#showNotice(text),
-    };
-    this.#fileBar = new FileBar(user, files);
-    const known = files.find((path) => path === state?.file);
-    await this.#fileBar.open(known ?? (files[0] as string), known === undefined ? input : state);
+    this.#scriptName = name;
+    this.#form.selectServer((state ?? input).server);
+    this.#openInput(state ?? input);
+    this.#showNotice(caller ?? '');
+    if (line !== undefined) this.#form.selectLine(line);
+    this.#menu.saveDraft(this.#form.input, name);
   }
 
-  #scheduleDebouncedRun(): void {
+  #onEdit(): void {
     if (this.#fileBar === undefined) this.#menu.saveDraft(this.#form.input);
-    else this.#fileBar.updateSaveButton();
+    else this.#fileBar.edit(this.#form.input);
+    this.#isUrlOutdated = true;
+    // A link that is still being compressed lacks this edit.
+    this.#latestLinkRequestId++;
     if (this.#isNoticeTransient) this.#showNotice('');
     clearTimeout(this.#debounceTimer);
     this.#debounceTimer = setTimeout(() => this.run(), RUN_DEBOUNCE_MS);
@@ -235,7 +254,10 @@ export class Playground {
   /** Reports that the worker had to be terminated. */
   #showTerminated(): void {
     this.#clientPanel.clear();
-    this.#timeline.isRunning = false;
+    this.#timeline.showTerminated();
+    this.#lastRun = undefined;
+    this.#form.highlightLine(undefined);
+    for (const id of ['keys-now', 'commands']) elementById(id, HTMLElement).replaceChildren();
     const text = "The script couldn't be paused, so it was terminated.";
     elementById('now', HTMLElement).replaceChildren(element('p', { class: 'notice' }, text));
   }
@@ -253,43 +275,16 @@ export class Playground {
 
   async #saveToUrl(): Promise<void> {
     const number = ++this.#latestLinkRequestId;
-    const link = await this.#createLink();
+    const state = { ...this.#linkState, ...this.#fileBar?.place };
+    const link = await encodeLink(state).catch(() => undefined);
     // Compression is asynchronous, so a newer link may already have been stored.
-    if (number === this.#latestLinkRequestId)
-      history.replaceState(null, '', link.length > MAX_LINK_LENGTH ? '#' : link);
+    if (number !== this.#latestLinkRequestId) return;
+    const fits = link !== undefined && link.length <= MAX_LINK_LENGTH;
+    history.replaceState(null, '', fits ? link : '#');
+    this.#isUrlOutdated &&= !fits;
   }
 
-  #createLink(): Promise<string> {
-    return encodeLink({
-      ...this.#form.input,
-      step: this.#shownStep,
-      example: this.#menu.lessonId,
-      file: this.#fileBar?.path,
-    });
-  }
-
-  async #download(): Promise<void> {
-    const page = new Blob([await buildOfflinePage(await this.#createLink())], { type: 'text/html' });
-    const href = URL.createObjectURL(page);
-    element('a', { href, download: 'script.html' }).click();
-    URL.revokeObjectURL(href);
-  }
-
-  /**
-   * Copies a link. A localhost URL is useless to other people, so in that case it copies a `tidelock play` command
-   * instead.
-   */
-  async #share(): Promise<void> {
-    const link = await this.#createLink();
-    const isLocal = ['', '127.0.0.1', 'localhost'].includes(location.hostname);
-    const text = isLocal ? `npx tidelock play '${link}'` : new URL(link, location.href).href;
-    const what = isLocal
-      ? 'a command that opens this script, with its arguments and setup commands'
-      : 'a link to this script, with its arguments and setup commands';
-    const isCopied = await navigator.clipboard.writeText(text).then(
-      () => true,
-      () => false,
-    );
-    this.#showTransientNotice(isCopied ? `Copied ${what}.` : text);
+  get #linkState(): LinkState {
+    return { ...this.#form.input, step: this.#linkedStep ?? this.#shownStep, example: this.#menu.lessonId };
   }
 }

@@ -53,6 +53,15 @@ export class Timeline {
     if (isRunning) this.#positionLabel.textContent = 'running…';
   }
 
+  /** Shows that the run was lost, so that there is nothing to step through. */
+  showTerminated(): void {
+    this.isRunning = false;
+    this.#stepCount = 0;
+    this.#positionLabel.textContent = 'terminated';
+    this.#backButton.disabled = this.#forwardButton.disabled = true;
+    elementById('marks', HTMLElement).replaceChildren();
+  }
+
   show(run: Run): void {
     this.#stepCount = run.stepCount;
     this.#slider.max = `${Math.max(run.stepCount, 1)}`;

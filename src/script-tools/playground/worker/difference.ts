@@ -1,11 +1,18 @@
 /** Computes the diff between a key's current value and its value before the script ran. */
-import type { Key, ValueRow } from '../protocol.ts';
+import type { Change, Key, ValueRow } from '../protocol.ts';
 import type { KeySnapshot, SnapshotRow } from './key-reader.ts';
+import { compareLists } from './list-difference.ts';
 
 /** The maximum number of fields, members or elements shown for a key. */
 const MAX_SHOWN_ROWS = 40;
+const MAX_SHOWN_LENGTH = 400;
+/** A long value that has changed is shown from this many characters before its first difference. */
+const CONTEXT_LENGTH = 40;
 
-/** Returns a key with its changes marked, or undefined if the key exists neither before nor now. */
+/**
+ * Returns a key with its changes marked, or undefined if the key exists neither before nor now. Values are compared in
+ * full, and only shortened afterwards.
+ */
 export function compareKey(
   name: string,
   before: KeySnapshot | undefined,
@@ -13,60 +20,72 @@ export function compareKey(
 ): Key | undefined {
   const shown = now ?? before;
   if (shown === undefined) return undefined;
-  const isOther = before !== undefined && now !== undefined && before.type !== now.type;
-  const parts = isOther
-    ? [...before.rows.map(markRemoved), ...now.rows.map(markAdded)]
-    : compareRows(before?.rows ?? [], now?.rows ?? [], shown.type === 'list');
-  const change =
-    before === undefined
-      ? 'new'
-      : now === undefined
-        ? 'gone'
-        : parts.some((each) => each.change !== undefined) ||
-            before.ttlMs !== now.ttlMs ||
-            before.size !== now.size
-          ? 'changed'
-          : undefined;
-  const kept = pickChangedFirst(parts, MAX_SHOWN_ROWS);
-  const { type, size, ttlMs } = shown;
+  const { type, size, ttlMs, unreadRowCount = Math.max(0, size - shown.rows.length) } = shown;
+  const rows = compareRows(before, now);
+  const changeCount = countChanges(rows);
+  const change = classifyChange(before, now, changeCount);
+  const kept = pickChangedFirst(rows, MAX_SHOWN_ROWS);
+  // Indexes only help where elements are left out.
+  const hidesNames = type === 'list' && (before ?? shown).type === type && kept.length === rows.length;
   return {
     name,
     type,
     size,
     ...(ttlMs !== undefined && { ttlMs }),
     ...(change !== undefined && { change }),
-    rows: kept,
-    hiddenRowCount: Math.max(type === 'string' ? 0 : size, parts.length) - kept.length,
+    rows: kept.map((row) => shortenRow(hidesNames ? { ...row, name: '' } : row)),
+    hiddenRowCount: rows.length + unreadRowCount - kept.length,
+    hiddenChangeCount: changeCount - countChanges(kept),
   };
 }
 
+function classifyChange(
+  before: KeySnapshot | undefined,
+  now: KeySnapshot | undefined,
+  changedRowCount: number,
+): Change | undefined {
+  if (before === undefined) return 'new';
+  if (now === undefined) return 'gone';
+  const isSame =
+    changedRowCount === 0 &&
+    (['type', 'size', 'ttlMs', 'payload'] as const).every((field) => before[field] === now[field]) &&
+    (now.type !== 'list' || now.rows.every(({ text }, i) => text === before.rows[i]?.text));
+  return isSame ? undefined : 'changed';
+}
+
+const countChanges = (rows: readonly ValueRow[]): number =>
+  rows.filter(({ change }) => change !== undefined).length;
 const markRemoved = (part: SnapshotRow): ValueRow => ({ ...part, change: 'gone' });
 const markAdded = (part: SnapshotRow): ValueRow => ({ ...part, change: 'new' });
 
-function compareRows(
-  before: readonly SnapshotRow[],
-  now: readonly SnapshotRow[],
-  isList: boolean,
-): readonly ValueRow[] {
-  return isList ? compareElements(before, now) : compareNamedRows(before, now);
+function compareRows(before: KeySnapshot | undefined, now: KeySnapshot | undefined): readonly ValueRow[] {
+  if (before !== undefined && now !== undefined && before.type !== now.type)
+    return [...compareRows(before, undefined), ...compareRows(undefined, now)];
+  const [old, current] = [before?.rows ?? [], now?.rows ?? []];
+  if ((now ?? before)?.type !== 'list') return compareNamedRows(old, current);
+  return compareLists(
+    old.map(({ text }) => text),
+    current.map(({ text }) => text),
+  );
 }
 
-/**
- * Diffs two lists. Their common prefix and suffix are unchanged, and everything in between is shown as removed and
- * added.
- */
-function compareElements(before: readonly SnapshotRow[], now: readonly SnapshotRow[]): readonly ValueRow[] {
-  const max = Math.min(before.length, now.length);
-  let start = 0;
-  while (start < max && before[start]?.text === now[start]?.text) start++;
-  let end = 0;
-  while (end < max - start && before.at(-1 - end)?.text === now.at(-1 - end)?.text) end++;
-  return [
-    ...now.slice(0, start),
-    ...before.slice(start, before.length - end).map(markRemoved),
-    ...now.slice(start, now.length - end).map(markAdded),
-    ...now.slice(now.length - end),
-  ];
+function shortenRow({ name, text, previousText, ...others }: ValueRow): ValueRow {
+  const isLong = Math.max(text.length, previousText?.length ?? 0) > MAX_SHOWN_LENGTH;
+  let firstDifference = 0;
+  while (isLong && firstDifference < text.length && text[firstDifference] === previousText?.[firstDifference])
+    firstDifference++;
+  const start = Math.max(0, firstDifference - CONTEXT_LENGTH);
+  return {
+    name: excerpt(name, 0),
+    text: excerpt(text, start),
+    ...(previousText !== undefined && { previousText: excerpt(previousText, start) }),
+    ...others,
+  };
+}
+
+function excerpt(text: string, start: number): string {
+  const end = start + MAX_SHOWN_LENGTH;
+  return `${start > 0 ? '…' : ''}${text.slice(start, end)}${end < text.length ? '…' : ''}`;
 }
 
 function compareNamedRows(before: readonly SnapshotRow[], now: readonly SnapshotRow[]): readonly ValueRow[] {

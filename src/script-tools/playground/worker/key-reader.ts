@@ -1,10 +1,10 @@
 /** Reads a key for the Data panel, using ordinary Redis commands, and formats its contents as text. */
-import { type ByteString, bytes, toText } from '../../../base/bytes.ts';
+import { type ByteString, toText } from '../../../base/bytes.ts';
 import { ErrorReply, type Reply, Status } from '../../../base/reply.ts';
 import { quoteArgument } from '../../../base/split-arguments.ts';
 
-/** Runs a read-only command and returns its RESP2 reply. */
-export type ReadOnlyCaller = (...argv: readonly string[]) => Reply;
+/** Runs a read-only command and returns its RESP2 reply. Pass a long list of arguments as one array. */
+export type ReadOnlyCaller = (...argv: readonly (string | readonly string[])[]) => Reply;
 
 export interface SnapshotRow {
   readonly name: string;
@@ -17,94 +17,117 @@ export interface KeySnapshot {
   readonly size: number;
   readonly ttlMs: number | undefined;
   readonly rows: readonly SnapshotRow[];
+  /** The number of rows that a preview lacks. By default, `size` minus the number of rows. */
+  readonly unreadRowCount?: number;
+  /** The serialised value, for a type that has no rows. */
+  readonly payload?: string;
 }
 
-/** Limits for how many items of a value are read, and how many characters of each item are shown. */
-const MAX_READ_ROWS = 1000;
-const MAX_VALUE_LENGTH = 400;
+export type Extent = 'whole' | 'preview';
 
-/** Returns undefined if the key doesn't exist. */
-export function readKey(read: ReadOnlyCaller, key: ByteString): KeySnapshot | undefined {
+/** A preview contains at least this many rows, and this many bytes of a string. Both are more than the page shows. */
+const PREVIEW_LENGTH = 1000;
+
+/**
+ * Returns undefined if the key doesn't exist.
+ * @param extent only whole values can be compared; a preview is enough for a key that nothing has written to
+ */
+export function readKey(read: ReadOnlyCaller, key: ByteString, extent: Extent): KeySnapshot | undefined {
   const type = replyToString(read('TYPE', key));
   if (type === 'none') return undefined;
   const ttlMs = Number(read('PTTL', key));
-  const { size, rows } = (READER_BY_TYPE[type] ?? readUnknownType)(read, key);
-  return { type, size, ttlMs: ttlMs < 0 ? undefined : ttlMs, rows };
+  const count = extent === 'whole' ? 2 ** 31 - 1 : PREVIEW_LENGTH;
+  const value = (READER_BY_TYPE[type] ?? readOtherType)(read, key, count);
+  return { type, ttlMs: ttlMs < 0 ? undefined : ttlMs, ...value };
 }
 
-type ValueReader = (read: ReadOnlyCaller, key: ByteString) => Pick<KeySnapshot, 'size' | 'rows'>;
+type ValueReader = (
+  read: ReadOnlyCaller,
+  key: ByteString,
+  count: number,
+) => Omit<KeySnapshot, 'type' | 'ttlMs'>;
+type ScanReply = readonly [cursor: Reply, items: readonly ByteString[]];
 
 /** A reader for each type name that TYPE returns. */
 const READER_BY_TYPE: Readonly<Record<string, ValueReader>> = {
-  string(read, key) {
-    const size = Number(read('STRLEN', key));
-    const value = read('GETRANGE', key, '0', `${MAX_VALUE_LENGTH}`) as ByteString;
-    return { size, rows: [{ name: '', text: quoteValue(value) }] };
+  string(read, key, count) {
+    const value = read('GETRANGE', key, '0', `${count - 1}`) as ByteString;
+    return {
+      size: Number(read('STRLEN', key)),
+      rows: [{ name: '', text: quoteArgument(value) }],
+      unreadRowCount: 0,
+    };
   },
-  list(read, key) {
-    const elements = read('LRANGE', key, '0', `${MAX_READ_ROWS - 1}`) as readonly ByteString[];
+  list(read, key, count) {
+    const elements = read('LRANGE', key, '0', `${count - 1}`) as readonly ByteString[];
     return {
       size: Number(read('LLEN', key)),
-      rows: elements.map((each) => ({ name: '', text: quoteValue(each) })),
+      rows: elements.map((each) => ({ name: '', text: quoteArgument(each) })),
     };
   },
-  set(read, key) {
-    const [, members] = read('SSCAN', key, '0', 'COUNT', `${MAX_READ_ROWS}`) as readonly [
-      Reply,
-      ByteString[],
-    ];
-    return {
-      size: Number(read('SCARD', key)),
-      rows: members.toSorted().map((each) => ({ name: quoteValue(each), text: '' })),
-    };
+  set(read, key, count) {
+    const size = Number(read('SCARD', key));
+    const members =
+      size <= count ? read('SMEMBERS', key) : (read('SSCAN', key, '0', 'COUNT', `${count}`) as ScanReply)[1];
+    const rows = (members as readonly ByteString[])
+      .toSorted()
+      .map((each) => ({ name: quoteArgument(each), text: '' }));
+    return { size, rows };
   },
-  hash(read, key) {
-    const [, pairs] = read('HSCAN', key, '0', 'COUNT', `${MAX_READ_ROWS}`) as readonly [Reply, ByteString[]];
-    return { size: Number(read('HLEN', key)), rows: pairsToRows(pairs) };
+  hash(read, key, count) {
+    const size = Number(read('HLEN', key));
+    const items =
+      size <= count ? read('HGETALL', key) : (read('HSCAN', key, '0', 'COUNT', `${count}`) as ScanReply)[1];
+    const pairs = toPairs(items as readonly ByteString[]);
+    // Servers without TTLs for fields reply with an error.
+    const times = read(['HPEXPIRETIME', key, 'FIELDS', `${pairs.length}`, ...pairs.map(([field]) => field)]);
+    const rows = pairs.map(([field, value], i) => ({
+      name: quoteArgument(field),
+      text: quoteArgument(value) + describeFieldExpiry(Array.isArray(times) ? Number(times[i]) : -1),
+    }));
+    return { size, rows };
   },
-  zset(read, key) {
-    const pairs = read('ZRANGE', key, '0', `${MAX_READ_ROWS - 1}`, 'WITHSCORES') as readonly ByteString[];
-    const rows = pairsToRows(pairs).map(({ name, text }) => ({ name, text: text.slice(1, -1) }));
+  zset(read, key, count) {
+    const pairs = toPairs(read('ZRANGE', key, '0', `${count - 1}`, 'WITHSCORES') as readonly ByteString[]);
+    const rows = pairs.map(([member, score]) => ({ name: quoteArgument(member), text: score }));
     return { size: Number(read('ZCARD', key)), rows };
   },
-  stream(read, key) {
-    const entries = read('XRANGE', key, '-', '+', 'COUNT', `${MAX_READ_ROWS}`) as readonly [
+  stream(read, key, count) {
+    const entries = read('XRANGE', key, '-', '+', 'COUNT', `${count}`) as readonly [
       ByteString,
       ByteString[],
     ][];
-    const rows = entries.map(([id, fields]) => ({ name: id, text: fields.map(quoteValue).join(' ') }));
-    return { size: Number(read('XLEN', key)), rows };
+    const groups = (read('XINFO', 'GROUPS', key) as readonly (readonly ByteString[])[]).map((items) => {
+      const group = Object.fromEntries(toPairs(items));
+      const text = `${group.consumers} consumers, ${group.pending} pending, last delivered ${group['last-delivered-id']}`;
+      return { name: `group ${quoteArgument(group.name!)}`, text };
+    });
+    const rows = entries.map(([id, fields]) => ({ name: id, text: fields.map(quoteArgument).join(' ') }));
+    const size = Number(read('XLEN', key));
+    return { size, rows: [...groups, ...rows], unreadRowCount: size - rows.length };
   },
   /** A JSON document: one row for each member of a top-level object, or else one row for the whole value. */
-  'ReJSON-RL'(read, key) {
-    const textAt = (path: string): string => {
-      const text = toText(read('JSON.GET', key, path) as ByteString).slice(1, -1);
-      return text.length <= MAX_VALUE_LENGTH ? text : `${text.slice(0, MAX_VALUE_LENGTH)}…`;
-    };
+  'ReJSON-RL'(read, key, count) {
+    const textAt = (path: string): string => toText(read('JSON.GET', key, path) as ByteString).slice(1, -1);
     const [names] = read('JSON.OBJKEYS', key, '$') as readonly [readonly ByteString[] | null];
     if (!names?.length) return { size: 0, rows: [{ name: '', text: textAt('$') }] };
     const rows = names
-      .slice(0, MAX_READ_ROWS)
-      .map((name) => ({ name: quoteValue(name), text: textAt(`$["${name.replace(/["\\]/g, '\\$&')}"]`) }));
+      .slice(0, count)
+      .map((name) => ({ name: quoteArgument(name), text: textAt(`$["${name.replace(/["\\]/g, '\\$&')}"]`) }));
     return { size: names.length, rows };
   },
 };
 
-function readUnknownType(): ReturnType<ValueReader> {
-  return { size: 0, rows: [] };
+function readOtherType(read: ReadOnlyCaller, key: ByteString): ReturnType<ValueReader> {
+  return { size: 0, rows: [], payload: replyToString(read('DUMP', key)) };
 }
 
-function pairsToRows(args: readonly ByteString[]): readonly SnapshotRow[] {
-  const parts: SnapshotRow[] = [];
-  for (let i = 0; i + 1 < args.length; i += 2)
-    parts.push({ name: quoteValue(args[i]!), text: quoteValue(args[i + 1]!) });
-  return parts;
+function describeFieldExpiry(atMs: number): string {
+  return atMs < 0 ? '' : ` (expires at ${new Date(atMs).toISOString()})`;
 }
 
-function quoteValue(arg: ByteString): string {
-  return arg.length <= MAX_VALUE_LENGTH
-    ? quoteArgument(arg)
-    : `${quoteArgument(bytes(arg.slice(0, MAX_VALUE_LENGTH)))}…`;
+function toPairs(items: readonly ByteString[]): readonly (readonly [ByteString, ByteString])[] {
+  return Array.from({ length: items.length / 2 }, (_, i) => [items[2 * i]!, items[2 * i + 1]!]);
 }
 
 function replyToString(reply: Reply): string {

@@ -17,7 +17,7 @@ import { isLibrary } from '../../../embedded/scripting/shebang.ts';
 import { formatReply, toResp2Reply } from '../../../embedded/wire/format-reply.ts';
 import type { Command, Dataset, Input, Key, KeyList, ProfileResult, Run, StepState } from '../protocol.ts';
 import { compareKey, pickChangedFirst } from './difference.ts';
-import { type KeySnapshot, type ReadOnlyCaller, readKey } from './key-reader.ts';
+import { type Extent, type KeySnapshot, type ReadOnlyCaller, readKey } from './key-reader.ts';
 import { profileInput } from './profiler.ts';
 
 /** Limits for how much of a run is sent to the page. */
@@ -39,7 +39,7 @@ interface InitialData {
   readonly callReadOnly: ReadOnlyCaller;
   readonly keyNames: readonly ByteString[];
   readonly setupErrors: readonly string[];
-  readonly snapshotsByKey: Map<ByteString, KeySnapshot | undefined>;
+  readonly snapshotsByKey: Map<`${Extent} ${string}`, KeySnapshot | undefined>;
 }
 
 /** A script that has been run, and its number of steps. The end of the script counts as a step. */
@@ -174,19 +174,19 @@ export class ScriptWorkbench {
   #listKeys(script: ScriptDebugger | undefined): KeyList {
     const data = this.#initialData as InitialData;
     const written = collectWrittenKeys(script?.effects ?? [], data);
-    return listKeys([...data.keyNames, ...written], written, (name) => {
-      const before = readInitialKey(data, name);
-      if (script === undefined || !written.has(name)) return [before, before];
-      return [
-        before,
-        readKey((...argv) => toResp2Reply(script.runReadOnlyCommand(argv as ByteString[])), name),
-      ];
+    const read: ReadOnlyCaller =
+      script === undefined
+        ? data.callReadOnly
+        : (...argv) => toResp2Reply(script.runReadOnlyCommand(argv.flat() as ByteString[]));
+    return listKeys(data, read, written, (name, extent) => {
+      const before = readInitialKey(data, name, extent);
+      return [before, extent === 'preview' ? before : readKey(read, name, extent)];
     });
   }
 
   /** Returns the data for an input. It is rebuilt only if the setup commands, the server or the time have changed. */
-  #initialDataFor({ data, server, nowMs }: Input): InitialData {
-    const cacheKey = JSON.stringify([data, server, nowMs]);
+  #initialDataFor({ data, server, nowMs, dataset }: Input): InitialData {
+    const cacheKey = JSON.stringify([data, server, nowMs, dataset]);
     if (this.#initialData?.cacheKey === cacheKey) return this.#initialData;
     void this.#initialData?.engine.close();
     const engine = new Engine({
@@ -196,8 +196,10 @@ export class ScriptWorkbench {
       config: { 'enable-debug-command': 'yes' },
       ...(server !== '' && { compat: server as CompatServer }),
     });
-    if (this.#dataset !== undefined) restoreDataset(engine, this.#dataset);
-    const setupErrors = runSetupCommands(engine, data);
+    const setupErrors = [
+      ...restoreDataset(engine, dataset ?? this.#dataset),
+      ...runSetupCommands(engine, data),
+    ];
     const callReadOnly = createReader(engine);
     const keyNames = callReadOnly('KEYS', '*') as readonly ByteString[];
     this.#initialData = { cacheKey, engine, setupErrors, callReadOnly, keyNames, snapshotsByKey: new Map() };
@@ -208,22 +210,28 @@ export class ScriptWorkbench {
 /** Reads from a copy of the engine, so that the reads don't show up in its statistics or in MONITOR. */
 function createReader(engine: Engine): ReadOnlyCaller {
   const { host } = new EngineDebugDataset(engine, { mode: { readonly: true } }, () => {});
-  return (...argv) => toResp2Reply(host.call(argv as ByteString[], 2));
+  return (...argv) => toResp2Reply(host.call(argv.flat() as ByteString[], 2));
 }
 
 /** Lists up to {@link MAX_KEYS} keys by name. If there are more, written keys take priority. */
 function listKeys(
-  all: readonly ByteString[],
+  data: InitialData,
+  read: ReadOnlyCaller,
   written: ReadonlySet<ByteString>,
-  versionsOf: (name: ByteString) => readonly [before: KeySnapshot | undefined, now: KeySnapshot | undefined],
+  versionsOf: (
+    name: ByteString,
+    extent: Extent,
+  ) => readonly [before: KeySnapshot | undefined, now: KeySnapshot | undefined],
 ): KeyList {
-  const names = [...new Set(all)].sort();
+  const initial = new Set(data.keyNames);
+  const names = [...new Set([...initial, ...(read('KEYS', '*') as readonly ByteString[])])].sort();
   const chosen = pickChangedFirst(
-    names.map((name) => ({ name, change: written.has(name) || undefined })),
+    names.map((name) => ({ name, change: written.has(name) || !initial.has(name) || undefined })),
     MAX_KEYS,
   );
   const keys = chosen.flatMap(
-    ({ name }): Key | [] => compareKey(truncateText(toText(name)), ...versionsOf(name)) ?? [],
+    ({ name, change }): Key | [] =>
+      compareKey(truncateText(toText(name)), ...versionsOf(name, change ? 'whole' : 'preview')) ?? [],
   );
   return { keys, hiddenKeyCount: names.length - chosen.length };
 }
@@ -241,17 +249,25 @@ function listConsoleKeys(
   const read = createReader(engine);
   const aged = (key: KeySnapshot | undefined, byMs: number): KeySnapshot | undefined =>
     key?.ttlMs === undefined ? key : { ...key, ttlMs: Math.ceil((key.ttlMs - byMs) / 1000) * 1000 };
-  const names = [...data.keyNames, ...(read('KEYS', '*') as readonly ByteString[])];
-  return listKeys(names, written, (name) => [
-    aged(readInitialKey(data, name), elapsedMs),
-    aged(readKey(read, name), 0),
-  ]);
+  return listKeys(data, read, written, (name, extent) => {
+    const before = aged(readInitialKey(data, name, extent), elapsedMs);
+    if (extent === 'whole') return [before, aged(readKey(read, name, extent), 0)];
+    return [before, read('EXISTS', name) === 0 ? undefined : before];
+  });
 }
 
-function restoreDataset(engine: Engine, { keys, functions }: Dataset): void {
+/** Returns an error message if the data can't be restored, as on a Server that is older than the data. */
+function restoreDataset(engine: Engine, dataset: Dataset | undefined): readonly string[] {
+  if (dataset === undefined) return [];
   const buffer = (text: string): Buffer => toBuffer(text as ByteString);
-  engine.call('FUNCTION', 'RESTORE', buffer(functions));
-  for (const { name, payload, ttlMs } of keys) engine.call('RESTORE', buffer(name), ttlMs, buffer(payload));
+  try {
+    for (const { name, payload, ttlMs } of dataset.keys)
+      engine.call('RESTORE', buffer(name), ttlMs, buffer(payload));
+    engine.call('FUNCTION', 'RESTORE', buffer(dataset.functions));
+    return [];
+  } catch (error) {
+    return [`The initial data couldn't be loaded: ${(error as Error).message}`];
+  }
 }
 
 /** Runs the setup commands, one per line, and returns the error messages. Lines that start with # are comments. */
@@ -262,6 +278,14 @@ function runSetupCommands(engine: Engine, text: string): readonly string[] {
     const message = runSetupLine(engine, line);
     if (message !== undefined) errors.push(`line ${index + 1}: ${message}`);
   }
+  // DISCARD only succeeds inside a transaction.
+  if (runSetupLine(engine, 'DISCARD') === undefined)
+    errors.push("MULTI has no EXEC, so the commands after it didn't run.");
+  for (const [index, { size }] of engine.core.keyspace.databases.entries())
+    if (index > 0 && size > 0)
+      errors.push(
+        `Setup wrote to database ${index}, but the script starts in database 0, and Data only shows that one.`,
+      );
   return errors;
 }
 
@@ -340,11 +364,13 @@ function collectWrittenKeys(effects: readonly Effect[], { engine, keyNames }: In
 
 /** Reads a key as it was before the script ran, and caches the result. */
 function readInitialKey(
-  { snapshotsByKey: all, callReadOnly }: InitialData,
+  { snapshotsByKey, callReadOnly }: InitialData,
   name: ByteString,
+  extent: Extent,
 ): KeySnapshot | undefined {
-  if (!all.has(name)) all.set(name, readKey(callReadOnly, name));
-  return all.get(name);
+  const id = `${extent} ${name}` as const;
+  if (!snapshotsByKey.has(id)) snapshotsByKey.set(id, readKey(callReadOnly, name, extent));
+  return snapshotsByKey.get(id);
 }
 
 function truncateText(text: string): string {

@@ -1,7 +1,7 @@
 /** Lints Lua files and the scripts embedded in source files, and maps each diagnostic to its file. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type ByteString, bytes, toText } from '../../../base/bytes.ts';
+import { type ByteString, bytes, fromBuffer, toText } from '../../../base/bytes.ts';
 import { decodeSource, rejectNul } from '../../../base/file/decode.ts';
 import { describeSystemError } from '../../../base/system-error.ts';
 import { readExpandedSync } from '../../../embedded/scripting/include/expand.ts';
@@ -368,10 +368,10 @@ function readFiles(
       const read = (file: string): ByteString => {
         if (file === '-' && stdin !== undefined) return stdin;
         if (readEditorText(file) !== undefined) return readPreferringEditor(file, readEditorText);
-        const { text, wasTranscoded } = readScriptFile(file);
+        const { text, content } = readScriptFile(file);
         // Restore the mark of a file that has a BOM or is UTF-16, so that `byte-order-mark` reports it. Standard input is
         // exempt, because the shell may have added the BOM.
-        return wasTranscoded && file === path ? bytes(UTF8_BOM + text) : text;
+        return file === path && fromBuffer(content) !== text ? bytes(UTF8_BOM + text) : text;
       };
       luaFiles.set(path, readExpandedSync(path, read));
     } catch (error) {

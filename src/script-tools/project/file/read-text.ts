@@ -1,9 +1,14 @@
 /** Reads the scripts and other text files that the tools are given. */
 import { readFileSync } from 'node:fs';
-import { buffer } from 'node:stream/consumers';
-import { type ByteString, fromBuffer, fromText } from '../../../base/bytes.ts';
+import { type ByteString, fromText } from '../../../base/bytes.ts';
 import { decodeSource, decodeText } from '../../../base/file/decode.ts';
+import { readLimitedFile, readLimitedStream } from '../../../base/file/read-limited.ts';
 import { describeSystemError } from '../../../base/system-error.ts';
+
+/** The limit for a script that a tool analyses, which takes about 120 times its size in memory. */
+export const MAX_SCRIPT_MB = 2;
+/** The limit for any other text file, including a script that is only sent to a server. */
+export const MAX_TEXT_FILE_MB = 16;
 
 /**
  * Returns the current text of a file that is open in an editor, including unsaved changes, and undefined for other
@@ -21,8 +26,12 @@ const decodeToUtf8: Decode = (content) => fromText(decodeText(content));
  * @throws Error with a one-line message if the file can't be read or decoded
  */
 export async function readText(file: string, what: string, decode = decodeToUtf8): Promise<ByteString> {
-  const piped = file === '-' ? await buffer(process.stdin) : undefined;
-  return explainFailure(`${what} ${file}`, () => decode(piped ?? readFileSync(file)));
+  const piped = file === '-' ? readLimitedStream(process.stdin, MAX_TEXT_FILE_MB) : undefined;
+  try {
+    return decode((await piped) ?? readLimitedFile(file, MAX_TEXT_FILE_MB));
+  } catch (error) {
+    throw explainFailure(`${what} ${file}`, error);
+  }
 }
 
 /** Reads a script, preferring the editor's text if the file is open. */
@@ -32,15 +41,16 @@ export function readPreferringEditor(file: string, readEditorText?: EditorTextLo
 }
 
 /**
- * Reads a script, and also returns whether it has a byte-order mark. Scripts are small and numerous, and a round trip to
+ * Reads a script, and also returns the file's bytes. Scripts are small and numerous, and a round trip to
  * Node's thread pool would take several times as long as this synchronous read.
  */
-export function readScriptFile(file: string): { readonly text: ByteString; readonly wasTranscoded: boolean } {
-  return explainFailure(`the script ${file}`, () => {
-    const content = readFileSync(file);
-    const text = decodeToUtf8(content);
-    return { text, wasTranscoded: fromBuffer(content) !== text };
-  });
+export function readScriptFile(file: string): { readonly text: ByteString; readonly content: Buffer } {
+  try {
+    const content = readLimitedFile(file, MAX_SCRIPT_MB);
+    return { text: decodeToUtf8(content), content };
+  } catch (error) {
+    throw explainFailure(`the script ${file}`, error);
+  }
 }
 
 /** Reads a file that is only searched for something. A file that can't be read is treated as empty. */
@@ -52,10 +62,6 @@ export function readSourceOrEmpty(path: string): string {
   }
 }
 
-function explainFailure<T>(subject: string, read: () => T): T {
-  try {
-    return read();
-  } catch (error) {
-    throw new Error(`cannot read ${subject}: ${describeSystemError(error)}`);
-  }
+function explainFailure(subject: string, error: unknown): Error {
+  return new Error(`cannot read ${subject}: ${describeSystemError(error)}`);
 }

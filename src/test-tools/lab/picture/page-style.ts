@@ -31,7 +31,7 @@ kbd{font:11px system-ui,sans-serif;border:1px solid var(--line);border-radius:4p
 .cursor{fill:none;stroke:var(--fg);stroke-width:1.5;pointer-events:none}
 .detail{margin:0;padding:10px 14px;border-top:1px solid var(--line);background:var(--alt);min-height:45px;overflow-wrap:anywhere}
 .left{margin:0;padding:0 14px 10px;background:var(--alt);color:var(--warn)}
-details{margin-top:14px}summary{cursor:pointer;font-weight:600}
+details{margin-top:14px}.commands pre{overflow-x:auto;font-size:12.5px}summary{cursor:pointer;font-weight:600}
 .legend{list-style:none;margin:0;padding:10px 14px;border-top:1px solid var(--line);font-size:13px;display:grid;grid-template-columns:repeat(auto-fill,minmax(260px,1fr));gap:4px 20px}
 .legend svg{margin-right:9px;vertical-align:-2px}
 .story ol{list-style:none;padding:0;margin:10px 0;max-height:480px;overflow:auto}

@@ -1,3 +1,4 @@
+import { deflateRawSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { decodeLink, encodeLink, type LinkState } from '../../../../src/script-tools/playground/page/link.ts';
 
@@ -31,9 +32,27 @@ describe('a playground share link', () => {
     });
   });
 
+  it('can contain data, and says so if the sender left it out', async () => {
+    const dataset = { keys: [{ name: 'a', payload: '\0\xff', ttlMs: 5 }], functions: '' };
+    const link = await encodeLink({ ...SAVED, dataset });
+    expect(link).toMatch(/^#2\./);
+    expect(await decodeLink(link, SERVERS)).toEqual({ state: { ...SAVED, dataset } });
+    const { problem } = await decodeLink(await encodeLink({ ...SAVED, omittedKeyCount: 1 }), SERVERS);
+    expect(problem).toMatch(/doesn't contain the data/);
+  });
+
+  it('is neither written nor opened beyond 20 MB, and the message names that limit', async () => {
+    const state = { ...SAVED, script: 'x'.repeat(20_000_000) };
+    await expect(encodeLink(state)).rejects.toThrow('the limit is 20 MB');
+    const link = `#1.${deflateRawSync(JSON.stringify(state), { level: 1 }).toString('base64url')}`;
+    expect(await decodeLink(link, SERVERS)).toEqual({
+      problem: expect.stringContaining('the limit is 20 MB'),
+    });
+  });
+
   it('from a newer version restores the supported fields and shows a warning', async () => {
     const newer = { ...SAVED, server: 'redis-12.0', clients: [1], step: 'last' } as never;
-    const link = (await encodeLink(newer)).replace('#1.', '#2.');
+    const link = (await encodeLink(newer)).replace('#1.', '#3.');
     expect(await decodeLink(link, SERVERS)).toEqual({
       state: { ...SAVED, server: '', step: undefined },
       problem: expect.stringMatching(/newer version/),
