@@ -192,10 +192,10 @@ export class ScriptWorkbench {
     const engine = new Engine({
       clock: 'manual',
       startMs: nowMs,
-      // The page's clients have no loopback address.
-      config: { 'enable-debug-command': 'yes' },
       ...(server !== '' && { compat: server as CompatServer }),
     });
+    // The page's clients have no loopback address, and its build leaves out the `config` option.
+    engine.core.config['enable-debug-command'] = 'yes';
     const setupErrors = [
       ...restoreDataset(engine, dataset ?? this.#dataset),
       ...runSetupCommands(engine, data),
