@@ -48,6 +48,44 @@ const withoutUnusedEngineModules: Plugin = {
   },
 };
 
+/** The page has a debugger of its own, so it leaves out the one that `redis-cli --ldb` talks to. */
+const withoutLdb: Plugin = {
+  name: 'without-ldb',
+  setup({ onLoad }) {
+    onLoad({ filter: /script[\\/](?:ldb|copy)-debug-session\.ts$/ }, () => ({
+      contents: `import { ErrorReply } from '../../../base/reply.ts';
+        export const debugInPlace = () => {
+          throw new ErrorReply('ERR SCRIPT DEBUG is not available in the playground: step through the script with the slider');
+        };
+        export const debugOnCopy = debugInPlace;`,
+    }));
+  },
+};
+
+/** Vector sets fall back to JavaScript, which gives the same results and is fast enough for the page's data. */
+const withoutWebAssembly: Plugin = {
+  name: 'without-webassembly',
+  setup({ onLoad }) {
+    onLoad({ filter: /search[\\/]kernel\.ts$/ }, () => ({
+      contents: 'export const MAX_PAGES = 2 ** 16, PAGE_BYTES = 2 ** 16, makeKernel = () => undefined;',
+    }));
+  },
+};
+
+/** The page shows a rule's messages, but never its summary. */
+const withoutRuleSummaries: Plugin = {
+  name: 'without-rule-summaries',
+  setup({ onLoad }) {
+    onLoad({ filter: /lint[\\/]rule[\\/][\w-]+\.ts$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replace(
+        /(= \w+Rule\()\s*(?:'[^'\n]*'|"[^"\n]*"),?\s*\)/g,
+        "$1'')",
+      ),
+      loader: 'ts',
+    }));
+  },
+};
+
 /** @param home the manual's address, if the page is published next to it */
 export async function buildPlayground(directory: string, home?: string): Promise<void> {
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
@@ -64,7 +102,14 @@ export async function buildPlayground(directory: string, home?: string): Promise
     build({
       ...browser,
       ...common,
-      plugins: [withoutServices, withoutUnusedEngineModules, ...(browser.plugins ?? [])],
+      plugins: [
+        withoutServices,
+        withoutLdb,
+        withoutRuleSummaries,
+        withoutWebAssembly,
+        withoutUnusedEngineModules,
+        ...(browser.plugins ?? []),
+      ],
       entryPoints: [join(SOURCE_DIRECTORY, 'worker/main.ts')],
       outfile: join(directory, 'worker.js'),
     }),

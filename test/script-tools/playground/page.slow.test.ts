@@ -330,6 +330,17 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
     await page.getByText('It may contain an infinite loop.').waitFor();
   });
 
+  it('searches vector sets without WebAssembly, and refuses SCRIPT DEBUG', async () => {
+    await page.fill('#data', 'VADD v VALUES 2 1 0 east\nVADD v VALUES 2 0 1 north');
+    await write("return redis.call('VSIM', 'v', 'VALUES', 2, 0.1, 1, 'COUNT', 1)");
+    await page.locator('#now', { hasText: '"north"' }).waitFor();
+    for (const command of ['SCRIPT DEBUG YES', 'EVAL "return 1" 0']) {
+      await page.getByLabel('Command for client 1').fill(command);
+      await page.getByLabel('Command for client 1').press('Enter');
+    }
+    await page.getByLabel('Output of client 1').getByText('not available in the playground').waitFor();
+  });
+
   it('shows an error for commands that need sockets, which a browser lacks', async () => {
     await page.fill('#data', 'REPLICAOF 127.0.0.1 1');
     await page

@@ -4,8 +4,8 @@
  */
 import type { Input } from '../../protocol.ts';
 import { element, elementById } from '../element.ts';
-import { createFileSource } from './file-source.ts';
 import type { LinkState } from '../link.ts';
+import { createFileSource } from './file-source.ts';
 import { type FileState, OpenFile } from './open-file.ts';
 import { readTabState, type TabState, writeTabState } from './tab-storage.ts';
 
