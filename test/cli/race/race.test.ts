@@ -52,23 +52,23 @@ it('exits with code 2 and explains the required export if the file has no client
 const CLIENTS = "[(redis: any) => redis.incr('a')]";
 
 it.each([
-  ['export const invariant = () => {};', '"invariant" is ignored. Rename it to "always"'],
-  ['export const check = () => {};', '"check" is ignored. Rename it to "finally"'],
-  ['export const setUp = () => {};', '"setUp" is ignored. Rename it to "setup"'],
-  ["export const fault = ['crash'];", '"fault" is ignored. Rename it to "faults"'],
-  ['export const seconds = 5;', '"seconds" is ignored. Pass --seconds instead'],
-  ['export default { always() {} };', '"always" is ignored. Export it in the same way as "clients"'],
-])('warns about %s', async (line, warning) => {
+  ['export const invariant = () => {};', '"invariant" would be ignored. Rename it to "always"'],
+  ['export const check = () => {};', '"check" would be ignored. Rename it to "finally"'],
+  ['export const setUp = () => {};', '"setUp" would be ignored. Rename it to "setup"'],
+  ["export const fault = ['crash'];", '"fault" would be ignored. Rename it to "faults"'],
+  ['export const seconds = 5;', '"seconds" would be ignored. Pass --seconds instead'],
+  ['export default { always() {} };', '"always" would be ignored. Export it in the same way as "clients"'],
+])('refuses %s', async (line, problem) => {
   const [text, code] = await run(`export const clients = ${CLIENTS};\n${line}`);
-  expect(text.split('\n')).toEqual([expect.stringContaining(warning), expect.stringMatching(/^No race/)]);
-  expect(code).toBeUndefined();
+  expect(text.split('\n')).toEqual([expect.stringContaining(problem)]);
+  expect(code).toBe(2);
 });
 
 it.each([
   'export function checkout() {} export function order() {} export function worker() {}',
   'export const setupUser = () => {}; export const clientA = {};',
   'export const invariant = () => {}; export const always = invariant;',
-])("doesn't warn about the helpers in %s", async (line) => {
+])('accepts the helpers in %s', async (line) => {
   const [text] = await run(`export const clients = ${CLIENTS};\n${line}`);
   expect(text).toMatch(/^No race/);
 });
