@@ -37,11 +37,10 @@ Examples:
   npx tidelock dump data --json`,
     )
     .action(async (file: string, options: DumpOptions) => {
-      const contents = await readWithProgress(await resolveDataPath(file));
-      const keys = contents.keys.slice(0, options.limit ?? (options.json ? undefined : DEFAULT_KEY_LIMIT));
-      console.log(
-        options.json ? JSON.stringify({ ...contents, keys }, undefined, 2) : formatContents(contents, keys),
-      );
+      const maxKeys = options.limit ?? (options.json ? Infinity : DEFAULT_KEY_LIMIT);
+      const contents = await readWithProgress(await resolveDataPath(file), maxKeys);
+      const { counts: _, ...json } = contents;
+      console.log(options.json ? JSON.stringify(json, undefined, 2) : formatContents(contents));
     });
 }
 
@@ -67,16 +66,16 @@ Examples:
       const path = await resolveDataPath(given, { appendonly: true });
       const verdict = await checkPath(path, { fixes: fix });
       console.log(
-        verdict?.lines.join('\n') ?? `${formatSummary(await readWithProgress(path))}\nNo damage found.`,
+        verdict?.lines.join('\n') ?? `${formatSummary(await readWithProgress(path, 0))}\nNo damage found.`,
       );
       if (verdict?.isIntact === false) process.exitCode = 1;
     });
 }
 
-async function readWithProgress(file: string): Promise<Contents> {
+async function readWithProgress(file: string, maxKeys: number): Promise<Contents> {
   const bar = createLoadingBar();
   try {
-    return await readContents(file, { onProgress: bar.show });
+    return await readContents(file, { maxKeys, onProgress: bar.show });
   } finally {
     bar.stop();
   }
