@@ -1,17 +1,17 @@
 /**
  * CRC-64 with the Jones polynomial (reflected input and output, initial value 0), the checksum at the end of RDB files
  * and DUMP payloads. It is computed in two 32-bit halves, because BigInt would be about fifty times slower.
- * Slicing-by-4 halves the time again.
+ * Slicing-by-8 processes eight bytes in each step.
  */
 
 /** The polynomial 0xad93d23594c935a9, bit-reversed. */
 const POLYNOMIAL_HIGH = 0x95ac9329;
 const POLYNOMIAL_LOW = 0xac4bc9b5;
 /** How many bytes are processed at a time. */
-const SLICE_BYTES = 4;
+const SLICE_BYTES = 8;
 
 /**
- * The lookup tables for slicing-by-4: 256 entries for each byte position in a slice, starting with the last position.
+ * The lookup tables for slicing-by-8: 256 entries for each byte position in a slice, starting with the last position.
  */
 interface CrcTables {
   readonly high: Int32Array;
@@ -57,13 +57,22 @@ export class Crc64 {
     let high = this.#high;
     let low = this.#low;
     let at = 0;
+    const words = new DataView(bytes.buffer, bytes.byteOffset, whole);
     for (; at < whole; at += SLICE_BYTES) {
-      const first = (low ^ bytes[at]!) & 0xff;
-      const second = ((low >>> 8) ^ bytes[at + 1]!) & 0xff;
-      const third = ((low >>> 16) ^ bytes[at + 2]!) & 0xff;
-      const fourth = (low >>> 24) ^ bytes[at + 3]!;
-      low = high ^ addLow[768 + first]! ^ addLow[512 + second]! ^ addLow[256 + third]! ^ addLow[fourth]!;
-      high = addHigh[768 + first]! ^ addHigh[512 + second]! ^ addHigh[256 + third]! ^ addHigh[fourth]!;
+      const first = low ^ words.getInt32(at, true);
+      const second = high ^ words.getInt32(at + 4, true);
+      const a = 1792 + (first & 0xff);
+      const b = 1536 + ((first >>> 8) & 0xff);
+      const c = 1280 + ((first >>> 16) & 0xff);
+      const d = 1024 + (first >>> 24);
+      const e = 768 + (second & 0xff);
+      const f = 512 + ((second >>> 8) & 0xff);
+      const g = 256 + ((second >>> 16) & 0xff);
+      const h = second >>> 24;
+      low = addLow[a]! ^ addLow[b]! ^ addLow[c]! ^ addLow[d]!;
+      low ^= addLow[e]! ^ addLow[f]! ^ addLow[g]! ^ addLow[h]!;
+      high = addHigh[a]! ^ addHigh[b]! ^ addHigh[c]! ^ addHigh[d]!;
+      high ^= addHigh[e]! ^ addHigh[f]! ^ addHigh[g]! ^ addHigh[h]!;
     }
     for (; at < bytes.length; at++) {
       const index = (low ^ bytes[at]!) & 0xff;
