@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type ByteString, bytes, fromBuffer, toText } from '../../../base/bytes.ts';
+import { tryOrUndefined } from '../../../base/error.ts';
 import { decodeSource, rejectNul } from '../../../base/file/decode.ts';
 import { describeSystemError } from '../../../base/system-error.ts';
 import { readExpandedSync } from '../../../embedded/scripting/include/expand.ts';
@@ -35,8 +36,9 @@ import {
   META_FILE_PATTERN,
   REDIS_CALL_PATTERN,
 } from './redis-lua.ts';
-import { findRelatedSources } from './related-sources.ts';
+import { findRelatedSources, type ProjectSources } from './related-sources.ts';
 import { SourceLinter } from './source-diagnostics.ts';
+import { loadSummaries } from './source-summary.ts';
 
 export interface CheckResult {
   /** Includes a `not-checked` diagnostic for every script that was skipped. */
@@ -68,13 +70,28 @@ export interface CheckOptions {
 export function checkFiles(files: readonly FoundFile[], options: CheckOptions): CheckResult {
   const selection = new SelectedFiles(files);
   const others = (options.enclosingProject?.paths() ?? []).filter((path) => !selection.has(path));
-  const read = readFiles([...files.map(({ path }) => path), ...others], options);
+  const isRead = (path: string) => !isSource(path, options.language);
+  const read = readFiles([...files.map(({ path }) => path), ...others.filter(isRead)], options);
+  const project = openSources(
+    read.sources,
+    others.filter((path) => !isRead(path)),
+    options,
+  );
+  const withSources = (paths: readonly string[]): LoadedFiles => ({
+    ...read,
+    sources: new Map(
+      paths.flatMap((path) => {
+        const text = project.read(path);
+        return text === undefined ? [] : [[path, text] as const];
+      }),
+    ),
+  });
   const used = [...read.luaFiles].filter(([file, { includedFiles }]) =>
     [file, ...includedFiles].some((path) => selection.has(path)),
   );
   const paths = [...files.map(({ path }) => displayPath(path)), ...used.map(([file]) => file)];
-  const sources = findRelatedSources(paths, read.sources, options.readEditorText);
-  if (sources.size === read.sources.size) return checkContents(read, selection, options);
+  const related = findRelatedSources(paths, project, options.readEditorText);
+  if (related.length === project.paths.length) return checkContents(withSources(related), selection, options);
   // Parsing every source file is slow, so only do it if a diagnostic depends on the rest of the project.
   let needsProject = false;
   const watch =
@@ -88,8 +105,23 @@ export function checkFiles(files: readonly FoundFile[], options: CheckOptions): 
         },
       });
   const linters = { linterFor: (path: string) => watch(options.linters.linterFor(path)) };
-  const result = checkContents({ ...read, sources }, selection, { ...options, linters });
-  return needsProject ? checkContents(read, selection, options) : result;
+  const result = checkContents(withSources(related), selection, { ...options, linters });
+  return needsProject ? checkContents(withSources(project.paths), selection, options) : result;
+}
+
+/** Adds the project's other source files to the selected ones. They are only read when they are needed. */
+function openSources(
+  selected: ReadonlyMap<string, string>,
+  others: readonly string[],
+  { readEditorText = () => undefined }: CheckOptions,
+): ProjectSources {
+  const texts = new Map<string, string | undefined>(selected);
+  const read = (path: string): string | undefined => {
+    if (!texts.has(path)) texts.set(path, readEditorText(path) ?? tryOrUndefined(() => readSourceFile(path)));
+    return texts.get(path);
+  };
+  const onDisk = others.filter((path) => readEditorText(path) === undefined);
+  return { paths: [...selected.keys(), ...others], read, summaries: loadSummaries(onDisk, read) };
 }
 
 /** The files that the user selected, whichever way their paths are spelled. */
@@ -356,7 +388,7 @@ function readFiles(
   const readErrors = new Map<string, string>();
   for (const path of paths) {
     try {
-      if (isSourceFile(path) || (language !== undefined && !path.endsWith('.lua'))) {
+      if (isSource(path, language)) {
         sources.set(
           displayPath(path),
           path === '-'
@@ -379,6 +411,10 @@ function readFiles(
     }
   }
   return { luaFiles, sources, readErrors };
+}
+
+function isSource(path: string, language: string | undefined): boolean {
+  return isSourceFile(path) || (language !== undefined && !path.endsWith('.lua'));
 }
 
 function readSourceFile(path: string): string {

@@ -42,7 +42,11 @@ export function readRelatedCode(path: string, project: Project): RelatedCode {
       (file) => [file, textOf(file) ?? tryOrUndefined(() => decodeSource(readFileSync(file))) ?? ''] as const,
     )
     .filter(([, text]) => !isGenerated(text));
-  const related = findRelatedSources([path], new Map(sources), textOf);
+  const texts = new Map(sources);
+  const all = { paths: [...texts.keys()], read: (file: string) => texts.get(file) };
+  const related = new Map(
+    findRelatedSources([path], all, textOf).map((file) => [file, all.read(file) ?? '']),
+  );
   const modules = new SourceModules('.', textOf);
   // A Lua file that is only read has been expanded with its includes already.
   const embedded = readEmbeddedAndImportedScripts(related, modules).filter(

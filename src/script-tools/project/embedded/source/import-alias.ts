@@ -7,8 +7,17 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { createPathsMatcher, type PathsMatcher, parseTsconfig } from 'get-tsconfig';
 import { decodeSource } from '../../../../base/file/decode.ts';
 
+/** A directory without any of these resolves imports as its parent does. */
+const SCOPE_MARKERS = ['tsconfig.json', 'jsconfig.json', 'node_modules'];
+
+interface Scope {
+  readonly path: string;
+  readonly candidatesByName: Map<string, readonly string[]>;
+}
+
 export class ImportAliases {
   readonly #root: string;
+  readonly #scopeByDirectory = new Map<string, Scope>();
   readonly #matcherByDirectory = new Map<string, PathsMatcher>();
   readonly #workspacePackageDirectories = new Map<string, string | undefined>();
 
@@ -18,11 +27,27 @@ export class ImportAliases {
 
   /** Candidate paths for an import in a directory, most likely first. They are relative to the root, and may lack an extension. */
   candidatePaths(name: string, directory: string): readonly string[] {
-    const from = resolve(this.#root, directory);
-    const aliased = this.#matcherFor(from)(name);
-    return [...aliased, ...this.#workspaceCandidatePaths(name, from)].map((path) =>
-      relative(this.#root, path),
-    );
+    const { path: from, candidatesByName } = this.#scopeOf(directory);
+    let candidates = candidatesByName.get(name);
+    if (candidates === undefined) {
+      const paths = [...this.#matcherFor(from)(name), ...this.#workspaceCandidatePaths(name, from)];
+      candidates = paths.map((path) => relative(this.#root, path));
+      candidatesByName.set(name, candidates);
+    }
+    return candidates;
+  }
+
+  #scopeOf(directory: string): Scope {
+    let scope = this.#scopeByDirectory.get(directory);
+    if (scope === undefined) {
+      const path = resolve(this.#root, directory);
+      if (path !== directory) scope = this.#scopeOf(path);
+      else if (dirname(path) === path || SCOPE_MARKERS.some((name) => existsSync(`${path}/${name}`)))
+        scope = { path, candidatesByName: new Map() };
+      else scope = this.#scopeOf(dirname(path));
+      this.#scopeByDirectory.set(directory, scope);
+    }
+    return scope;
   }
 
   #matcherFor(directory: string): PathsMatcher {

@@ -1,6 +1,8 @@
 /** Loads the user's source files and the files that they import, each once. */
-import { existsSync, readFileSync } from 'node:fs';
+
+import { readFileSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { tryOrUndefined } from '../../../../base/error.ts';
 import { decodeSource } from '../../../../base/file/decode.ts';
 import type { EditorTextLookup } from '../../file/read-text.ts';
 import { type Declarations, findDeclarations, type TokenPosition } from './declaration.ts';
@@ -79,7 +81,7 @@ export class SourceModules {
   readonly #readEditorText: EditorTextLookup;
   readonly #aliases: ImportAliases;
   readonly #filesByPath = new Map<string, SourceModule | SourceFile | undefined>();
-  readonly #resolvedImports = new Map<string, SourceModule | SourceFile | undefined>();
+  readonly #resolvedPaths = new Map<string, string | undefined>();
 
   /** Paths are relative to `root`. `readEditorText` supplies the contents of files that are open in an editor. */
   constructor(root: string, readEditorText: EditorTextLookup = () => undefined) {
@@ -103,42 +105,43 @@ export class SourceModules {
 
   /** Resolves an import to a source file, or to a Lua file as plain text. Installed packages are not searched. */
   resolveImport(from: SourceFile, name: string): SourceModule | SourceFile | undefined {
-    const path = name.replace(/\?.*/s, '');
-    const directory = dirname(from.path);
-    if (path.startsWith('.')) return this.#resolvePathCached(join(directory, path));
-    const key = `${directory}\0${path}`;
-    if (!this.#resolvedImports.has(key)) {
-      // Make the path absolute only if the importing file's path is. Otherwise a file could be loaded under two paths,
-      // and its scripts would be counted twice.
-      const paths = this.#aliases
-        .candidatePaths(path, directory)
-        .map((each) => (isAbsolute(directory) ? resolve(this.#root, each) : each));
-      this.#resolvedImports.set(key, paths.map((each) => this.#resolvePathCached(each)).find(Boolean));
-    }
-    return this.#resolvedImports.get(key);
+    const path = this.resolveImportPath(dirname(from.path), name);
+    return path === undefined ? undefined : this.#loadFile(path);
   }
 
-  #resolvePathCached(path: string): SourceModule | SourceFile | undefined {
+  /** Like `resolveImport`, but doesn't read the file. */
+  resolveImportPath(directory: string, name: string): string | undefined {
+    if (name.startsWith('.')) return this.#resolvePathCached(join(directory, withoutQuery(name)));
+    // Make the path absolute only if the importing file's path is. Otherwise a file could be loaded under two paths,
+    // and its scripts would be counted twice.
+    return this.expandAlias(directory, name)
+      .map((each) => this.#resolvePathCached(isAbsolute(directory) ? resolve(this.#root, each) : each))
+      .find(Boolean);
+  }
+
+  /** Returns the paths for which an import that isn't relative may stand. */
+  expandAlias(directory: string, name: string): readonly string[] {
+    return this.#aliases.candidatePaths(withoutQuery(name), directory);
+  }
+
+  #resolvePathCached(path: string): string | undefined {
     const wanted = path.replaceAll('\\', '/');
-    if (!this.#resolvedImports.has(wanted)) this.#resolvedImports.set(wanted, this.#resolvePath(wanted));
-    return this.#resolvedImports.get(wanted);
+    if (!this.#resolvedPaths.has(wanted)) this.#resolvedPaths.set(wanted, this.#resolvePath(wanted));
+    return this.#resolvedPaths.get(wanted);
   }
 
-  #resolvePath(wanted: string): SourceModule | SourceFile | undefined {
+  #resolvePath(wanted: string): string | undefined {
     // TypeScript files are imported with a .js extension.
     const stem = wanted.replace(/\.([cm]?)js$/, '.$1ts');
-    for (const each of [...new Set([stem, wanted])]) {
-      const found = IMPORT_SUFFIXES.map((extension) => `${each}${extension}`).find((file) =>
-        this.#exists(file),
-      );
-      if (found !== undefined) return this.#loadFile(found);
-    }
-    return undefined;
+    return [...new Set([stem, wanted])]
+      .flatMap((each) => IMPORT_SUFFIXES.map((extension) => `${each}${extension}`))
+      .find((file) => this.#isFile(file));
   }
 
-  #exists(path: string): boolean {
+  #isFile(path: string): boolean {
     if (this.#filesByPath.has(path) || this.#readEditorText(path) !== undefined) return true;
-    return /\.\w+$/.test(path) && existsSync(resolve(this.#root, path));
+    const stat = () => statSync(resolve(this.#root, path), { throwIfNoEntry: false });
+    return /\.\w+$/.test(path) && tryOrUndefined(stat)?.isFile() === true;
   }
 
   #loadFile(path: string): SourceModule | SourceFile | undefined {
@@ -150,9 +153,13 @@ export class SourceModules {
         ? new SourceModule(new SourceFile(path, source))
         : new SourceFile(path, source);
     } catch {
-      // The path is a directory or can't be read, so its contents stay unknown.
+      // The file can't be read, so its contents stay unknown.
     }
     this.#filesByPath.set(path, read);
     return read;
   }
+}
+
+function withoutQuery(specifier: string): string {
+  return specifier.replace(/\?.*/s, '');
 }
