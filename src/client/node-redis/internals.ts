@@ -69,7 +69,7 @@ export function optionsOf(client: object): ClientOptions | undefined {
 
 /**
  * Returns a view's command options. Sentinel clients have `commandOptions`, and the other kinds `_commandOptions`. Without
- * them, lock requests ignore the view's timeout, and typed scripts don't warn of its type mapping.
+ * them, lock requests ignore the view's timeout, and its type mapping changes the replies of typed scripts.
  */
 export function commandOptionsOf(client: object): CommandOptions {
   return { ...internalsOf(client).commandOptions, ...internalsOf(client)._commandOptions };

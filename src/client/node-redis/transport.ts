@@ -61,8 +61,7 @@ export function nodeRedisTransport(given: object, hooks: Hooks = {}): Transport 
     send: (...command) => withView(client, (view) => sendOn(view, command)),
     connectionFor: ownConnection,
     isWrapped: (command) => isWrapped(client, command),
-    findDecodingOption: (wantsBuffers) =>
-      findMappingOption(commandOptionsOf(client).typeMapping, wantsBuffers),
+    findDecodingOption: () => findMappingOption(commandOptionsOf(client).typeMapping),
   };
   if (isCluster(client))
     return {
@@ -90,6 +89,7 @@ export function isWrapped(given: object, command: ScriptCommand): boolean {
  */
 function withBorrowing(transport: Transport, owner: NodeRedis, hooks: Hooks): Transport {
   const { withView = withoutView, onBorrow } = hooks;
+  // The single clients may have a mapping of their own, which is unknown until one has been borrowed.
   let typeMapping = commandOptionsOf(owner).typeMapping;
   const borrow: NonNullable<Transport['borrow']> = (use) => {
     // A wrapper's methods may be bound to the client, and would then pick another connection.
@@ -97,7 +97,7 @@ function withBorrowing(transport: Transport, owner: NodeRedis, hooks: Hooks): Tr
     return withView(lender, (view) =>
       withSingleClient(lender, (single: object) => {
         onBorrow?.(unwrapView(single));
-        typeMapping ??= commandOptionsOf(single).typeMapping;
+        typeMapping ??= commandOptionsOf(single).typeMapping ?? {};
         const send: Transport['send'] = (...command) => sendOn(view, command, single);
         return use({ send, connectionFor: () => currentConnection(unwrapView(single)) }, single);
       }),
@@ -126,7 +126,10 @@ function withBorrowing(transport: Transport, owner: NodeRedis, hooks: Hooks): Tr
         return call.sendThrough(borrowed);
       });
     },
-    findDecodingOption: (wantsBuffers) => findMappingOption(typeMapping, wantsBuffers),
+    findDecodingOption: () =>
+      typeMapping === undefined && !isWrapped(owner, 'EVALSHA')
+        ? 'typeMapping'
+        : findMappingOption(typeMapping),
   };
 }
 
@@ -149,12 +152,8 @@ function sendOn(
   return Promise.resolve(sender[METHODS[command]](target, { keys: [...keys], arguments: [...args] }));
 }
 
-/** A call for Buffers replaces the client's type mapping. */
-function findMappingOption(
-  mapping: CommandOptions['typeMapping'],
-  wantsBuffers: boolean,
-): string | undefined {
-  if (!mapping || wantsBuffers) return undefined;
+function findMappingOption(mapping: CommandOptions['typeMapping']): 'typeMapping' | undefined {
+  if (!mapping) return undefined;
   const changesTypes = mapping[INTEGER] === String || mapping[BULK] === Buffer || mapping[STATUS] === Buffer;
   return changesTypes ? 'typeMapping' : undefined;
 }

@@ -46,8 +46,8 @@ export interface Transport {
   isWrapped?(command: ScriptCommand, wantsBuffers?: boolean): boolean;
   /** Whether the client may resend a command without `ScriptCall.mayHaveRun` showing it. */
   readonly hidesResends?: boolean;
-  /** Returns the name of a client option that changes the type of numbers or strings in the reply, if one is set. */
-  findDecodingOption?(wantsBuffers: boolean): string | undefined;
+  /** Returns the name of a client option that may change the type of numbers or strings in the reply. */
+  findDecodingOption?(): 'stringNumbers' | 'typeMapping' | undefined;
 }
 
 /** Matches the error of a server that only lets this user run scripts that someone else has loaded. */

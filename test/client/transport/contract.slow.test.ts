@@ -162,35 +162,26 @@ function testOrder(row: ClientRow, prepare: (typeof CALLERS)[string]): void {
 }
 
 function testReplies(row: ClientRow, prepare: (typeof CALLERS)[string]): void {
-  const watchWarnings = () => {
-    const spy = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-    onTestFinished(() => spy.mockRestore());
-    return () => spy.mock.calls.filter(([message]) => String(message).includes('declared types'));
-  };
-
   it('returns Buffers on request, and leaves the client as it was', async () => {
-    const [client, listWarnings] = [await open(row), watchWarnings()];
+    const client = await open(row);
     const append = await prepare(client);
     expect(await append('{a}', true)).toEqual([1, Buffer.from('text')]);
     expect(await append('{a}')).toEqual([2, 'text']);
     expect(await readAll(client)).toEqual(['xx', null, null]);
-    expect(listWarnings()).toEqual([]);
   });
 
   // `stringNumbers` corrupts a Cluster's map of slots, and auto-pipelining then fails for every command.
   if (row.isCluster && AUTO_PIPELINING_ROWS.includes(row)) return;
 
-  it("warns once if the client's options change the reply's type", async () => {
+  it("returns the declared types, also if the client's options decode replies differently", async () => {
+    const commandOptions = { typeMapping: { [':'.charCodeAt(0)]: String, ['$'.charCodeAt(0)]: Buffer } };
     const options =
       row.library === 'ioredis'
         ? { stringNumbers: true, ...(row.isCluster && { redisOptions: { stringNumbers: true } }) }
-        : { commandOptions: { typeMapping: { [':'.charCodeAt(0)]: String } } };
-    const [client, listWarnings] = [await open(row, options), watchWarnings()];
-    const append = await prepare(client);
-    // Some versions ignore the option, so an ordinary command is the oracle.
-    const one: unknown = await promiseApiOf(client).incr('counter');
-    for (const key of KEYS) expect(await append(key)).toEqual([one, 'text']);
-    expect(listWarnings().length).toBeOneOf(one === 1 ? [0, 1] : [1]);
+        : { commandOptions };
+    const append = await prepare(await open(row, options));
+    for (const key of KEYS) expect(await append(key)).toEqual([1, 'text']);
+    expect(await append('{a}', true)).toEqual([2, Buffer.from('text')]);
   });
 }
 
