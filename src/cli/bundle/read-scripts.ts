@@ -23,13 +23,12 @@ export type ScriptsByName = ReadonlyMap<string, ExpandedScript>;
 export async function listInputs(
   paths: readonly string[],
   out: string | undefined,
-  selection: 'lua' | 'linked-lua' = 'linked-lua',
 ): Promise<readonly string[]> {
   const others = paths.filter((path) => !selectsNamedScript(path));
   const found =
     paths.length > 0 && others.length === 0
       ? []
-      : await findScripts(others.length === 0 ? ['.'] : others, selection);
+      : await findScripts(others.length === 0 ? ['.'] : others, 'linked-lua');
   // `./lua/a.lua` and `lua/a.lua` are one file.
   const files = [...new Set(found.map(({ path }) => normalize(path).replaceAll('\\', '/')))];
   return [...withoutRepeatedLinks(files), ...paths.filter(selectsNamedScript)].filter(
@@ -137,14 +136,12 @@ function requireSingleLiteral(script: EmbeddedScript): EmbeddedScript {
 const locationOf = ({ file, origins }: EmbeddedScript): string =>
   `${file}:${(origins.find((origin) => origin.file === file) ?? origins[0])?.line}`;
 
-/** Returns the named scripts in a source file. A script without a name can't become a function of the module. */
+/** @throws Error if one of the file's scripts has no name, and so can't become a function of the module */
 async function readNamedScripts(file: string): Promise<readonly EmbeddedScript[]> {
   const scripts = await scriptsIn(file);
-  const named = scripts.filter(({ name }) => name !== '').map(requireExactSource);
-  for (const script of scripts.filter(({ name }) => name === '')) {
-    const advice = `${locationOf(script)}: this script has no name: assign it to a constant`;
-    if (named.length === 0) throw new Error(advice);
-    console.error(`Warning: ${advice}`);
-  }
-  return named;
+  const unnamed = scripts.find(({ name }) => name === '');
+  if (unnamed === undefined) return scripts.map(requireExactSource);
+  throw new Error(
+    `${locationOf(unnamed)}: this script has no name: assign it to a constant, or select other scripts with ${file}:NAME`,
+  );
 }

@@ -10,7 +10,7 @@ export interface Change {
   /** A `write` replaces the value at `path`. An `escape` hands it to other code, and a `call` runs an array mutator on it. */
   readonly kind: 'write' | 'escape' | 'call';
   readonly path: Path;
-  /** The place to warn about. Only a possible change has one: a certain change refuses the script. */
+  /** The place of a possible change, after which the declared value is still the best guess. A certain change has none. */
   readonly place?: FilePlace;
   /** The place of a change under a computed key. It certainly changes the object, but only possibly a given property. */
   readonly computedKeyPlace?: FilePlace;
@@ -39,7 +39,7 @@ export function applyChanges(value: Value, changes: readonly Change[], evaluator
   };
 }
 
-/** Prefers a change that refuses a script to one that only warns. */
+/** Prefers a certain change to a possible one. */
 export const pickWorstChange = (changes: readonly Change[]): Change | undefined =>
   changes.find(({ place }) => place === undefined) ?? changes[0];
 
@@ -54,7 +54,7 @@ export function narrowChanges(changes: readonly Change[], name: string): readonl
     }));
 }
 
-/** Like `narrowChanges`, but a change under a computed key becomes a warning, because it may mean another property. */
+/** Like `narrowChanges`, but a change under a computed key becomes a possible one, because it may mean another property. */
 export function narrowToProperty(changes: readonly Change[], name: string): readonly Change[] {
   const weakened = changes.map((change) => {
     const { path, computedKeyPlace: place } = change;
@@ -82,7 +82,7 @@ export const reachesContents = ({ kind, path }: Change): boolean =>
 
 export const isMutation = ({ kind }: Change): boolean => kind !== 'escape';
 
-/** Turns a change that probably concerns another object into a warning. */
+/** Turns a change that probably concerns another object into a possible one. */
 export function weakenChange(module: SourceModule, use: TokenPosition, { kind, path }: Change): Change {
   return { ...escapeAt(module, use, path), kind };
 }

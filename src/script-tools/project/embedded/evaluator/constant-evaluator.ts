@@ -74,7 +74,7 @@ export class ConstantEvaluator implements Evaluator {
    * Takes every value that may differ at run time. In `exact` mode it becomes unknown, so its script isn't shipped.
    * Otherwise the linter still reads it, and matching treats it as a wildcard.
    * @param escapePlace given if no write was seen, and other code merely receives the value there. Such code rarely
-   * changes it, so the declared value is shipped with a warning.
+   * changes it, so tools that accept a guess use the declared value.
    */
   doubt(value: Value, escapePlace?: FilePlace): Value {
     if (this.isExact && escapePlace !== undefined) {

@@ -12,6 +12,7 @@ import { findEnclosingBracket, indexAfterClosingBracket } from '../source/token-
 import {
   findClassBody,
   isAssigned,
+  isImportOrExport,
   isNewInstance,
   isProperty,
   isReference,
@@ -51,6 +52,20 @@ function findKeyword(module: SourceModule, { offset }: Declaration): number {
 export function isExported(module: SourceModule, declaration: Declaration): boolean {
   const keyword = findKeyword(module, declaration);
   return keyword < 0 || textOf(module.tokens[keyword - 1]) === 'export';
+}
+
+/** Whether a variable is exported, and the read at `offset` may run once other modules have imported it. */
+export function isReadAfterExport(
+  module: SourceModule,
+  name: string,
+  declaration: Declaration,
+  offset: number,
+): boolean {
+  return (
+    !runsOnLoad(module, offset) &&
+    (isExported(module, declaration) ||
+      module.findWord(name).some((use) => isImportOrExport(readAccess(module, use))))
+  );
 }
 
 /** @param offset the place at which the variable is read */

@@ -4,7 +4,13 @@ import { languageOf } from '../source/host-language.ts';
 import { SourceModule, type SourceModules } from '../source/source-file.ts';
 import type { Fragment, SourceFile } from '../source/text.ts';
 import { applyChanges, type Change } from './change.ts';
-import { findFieldChanges, findImportChanges, findVariableChanges, isExported } from './exactness.ts';
+import {
+  findFieldChanges,
+  findImportChanges,
+  findVariableChanges,
+  isExported,
+  isReadAfterExport,
+} from './exactness.ts';
 import { findArgumentWrites } from './mutation.ts';
 import {
   concatenate,
@@ -78,8 +84,7 @@ export class NameResolver {
   importFile(name: string | undefined, from: SourceModule): Value {
     const file = name === undefined ? undefined : this.#openImport(from, name);
     if (file === undefined) return UNKNOWN;
-    if (file instanceof SourceModule)
-      return { kind: 'members', getMember: (each) => this.#resolveExport(file, each, 0) };
+    if (file instanceof SourceModule) return this.#createNamespace(file, 0);
     return fileContentsAsValue(file);
   }
 
@@ -90,7 +95,31 @@ export class NameResolver {
       : file;
   }
 
+  #createNamespace(sourceModule: SourceModule, referenceDepth: number): Value {
+    const getMember = (name: string) => this.#resolveExport(sourceModule, name, referenceDepth);
+    return { kind: 'members', getMember, immutability: 'shallow' };
+  }
+
   #resolveExport(sourceModule: SourceModule, name: string, referenceDepth: number): Value {
+    const offset = sourceModule.declarations.resolve(name, Number.POSITIVE_INFINITY)?.offset ?? 0;
+    return this.#shareWithImporters(
+      this.#findExport(sourceModule, name, referenceDepth),
+      sourceModule,
+      offset,
+    );
+  }
+
+  /** Any module may import an object and change it, and those modules aren't read. */
+  #shareWithImporters(value: Value, { file }: SourceModule, offset: number): Value {
+    if (!this.#evaluator.isExact) return value;
+    return applyChanges(
+      value,
+      [{ kind: 'escape', path: [], place: file.positionOf(offset) }],
+      this.#evaluator,
+    );
+  }
+
+  #findExport(sourceModule: SourceModule, name: string, referenceDepth: number): Value {
     const { exports, starExports } = sourceModule.declarations;
     const scope = this.createScope(sourceModule, referenceDepth);
     if (referenceDepth > MAX_REFERENCE_DEPTH) return UNKNOWN;
@@ -126,7 +155,7 @@ export class NameResolver {
     const file = this.#openImport(sourceModule, from);
     if (file === undefined) return UNKNOWN;
     if (!(file instanceof SourceModule)) return fileContentsAsValue(file);
-    if (name === '*') return { kind: 'members', getMember: (each) => this.#resolveExport(file, each, depth) };
+    if (name === '*') return this.#createNamespace(file, depth);
     return this.#resolveExport(file, name, depth);
   }
 
@@ -135,7 +164,11 @@ export class NameResolver {
     if (given !== undefined) return given;
     const { sourceModule, referenceDepth } = scope;
     const declaration = sourceModule.declarations.resolve(name, at);
-    if (declaration !== undefined) return this.resolveVariable(name, { declaration, at }, scope);
+    if (declaration !== undefined) {
+      const value = this.resolveVariable(name, { declaration, at }, scope);
+      const isShared = this.#evaluator.isExact && isReadAfterExport(sourceModule, name, declaration, at);
+      return isShared ? this.#shareWithImporters(value, sourceModule, declaration.offset) : value;
+    }
     const imported = sourceModule.declarations.imports.get(name);
     if (imported === undefined) return UNKNOWN;
     const value = this.#resolveImport(imported, sourceModule, referenceDepth + 1);

@@ -22,7 +22,7 @@ function evaluate(source: string, expression = 'S', name = 'S') {
   return {
     real,
     shipped: accepted.map(({ text }) => text),
-    warns: accepted.some(({ escapePlaces }) => escapePlaces.length > 0),
+    isGuess: accepted.some(({ escapePlaces }) => escapePlaces.length > 0),
     isRecognised: project.findMatchingScripts(real).length > 0,
   };
 }
@@ -162,18 +162,18 @@ describe.each(HOLDERS)('%s', (declaration, place, owner) => {
       const shipped = [evaluate(`const S = ${scriptWith('20')}`).real];
       const interpolate = (code: string) => evaluate(`${fill(code, '20')} const S = ${scriptWith(place)}`);
       const hold = (code: string) => evaluate(fill(code, scriptWith('20')), `String(${place})`, 'P');
-      expect(interpolate(write)).toMatchObject({ shipped, warns: true, isRecognised: true });
-      expect(hold(write)).toMatchObject({ shipped, warns: true });
+      expect(interpolate(write)).toMatchObject({ shipped, isGuess: true, isRecognised: true });
+      expect(hold(write)).toMatchObject({ shipped, isGuess: true });
       for (const run of [interpolate, hold]) expect(run(`${write}; @ = 7`).shipped).toEqual([]);
     },
   );
 
   it.each([...READS, ...(owner ? OWNER_READS : [])])('stays exact after %j', (read) => {
-    for (const { real, shipped, warns } of [
+    for (const { real, shipped, isGuess } of [
       evaluate(`${fill(read, '20')} const S = ${scriptWith(place)}`),
       evaluate(fill(read, scriptWith('20')), place, 'P'),
     ])
-      expect({ shipped, warns }).toEqual({ shipped: [real], warns: false });
+      expect({ shipped, isGuess }).toEqual({ shipped: [real], isGuess: false });
   });
 });
 
@@ -212,10 +212,10 @@ it.each([
 });
 
 it.each(['in O', 'instanceof Date'])(
-  "warns of a write under a key that only starts with a string: 'x' %s",
+  "isGuess of a write under a key that only starts with a string: 'x' %s",
   (test) => {
     const code = `const O = { S: ${scriptWith('1')} }; const key = 'x' ${test} ? 'x' : 'S'; O[key] = 'return 2'`;
-    expect(evaluate(code, 'O.S').warns).toBe(true);
+    expect(evaluate(code, 'O.S').isGuess).toBe(true);
   },
 );
 
@@ -242,8 +242,8 @@ describe('an object that other code receives', () => {
     'const isSet = O ? O === L : O && 1; L.entries(); L.toSorted(); const S = §',
     "exports.redis?.defineCommand('a', O); const S = §",
   ])('stays exact in %s', (code) => {
-    const { real, shipped, warns } = evaluateWith(code);
-    expect({ shipped, warns }).toEqual({ shipped: [real], warns: false });
+    const { real, shipped, isGuess } = evaluateWith(code);
+    expect({ shipped, isGuess }).toEqual({ shipped: [real], isGuess: false });
   });
 
   it.each([
@@ -267,7 +267,7 @@ describe('an object that other code receives', () => {
     expect(evaluateWith(code, expression)).toEqual({
       real: expect.stringContaining('7'),
       shipped: [expect.not.stringContaining('7')],
-      warns: true,
+      isGuess: true,
       isRecognised: true,
     });
   });
@@ -301,25 +301,25 @@ describe('an object that other code receives', () => {
     'class C { constructor(options) { this.options = options; } set() { this.options.P = 7; } } new C(O).set()',
   ];
 
-  it('is refused after a visible write, and otherwise shipped, with a warning if the text is wrong', () => {
+  it('has no text after a visible write, and is marked as a guess whenever its text is wrong', () => {
     const declared = evaluateWith('const S = §').real;
     const programs = fc.shuffledSubarray([...HARMLESS, ...HIDDEN_WRITES, ...VISIBLE_WRITES], {
       maxLength: 4,
     });
     fc.assert(
       fc.property(programs, (blocks) => {
-        const { real, shipped, warns } = evaluateWith(
+        const { real, shipped, isGuess } = evaluateWith(
           `${blocks.map((block) => `{ ${block}; }`).join(' ')} const S = §`,
         );
         const isWritten = blocks.some((block) => VISIBLE_WRITES.includes(block));
         expect(shipped).toEqual(isWritten ? [] : [declared]);
-        expect(shipped.filter((text) => text !== real && !warns)).toEqual([]);
+        expect(shipped.filter((text) => text !== real && !isGuess)).toEqual([]);
       }),
       { numRuns: 500, seed: 1 },
     );
   });
 
-  it('warns with the place and the fix, unless that code is known to read or to write', async () => {
+  it('is refused with the place and the fix unless that code is known to read, but may be guessed', async () => {
     const warn = vi.spyOn(console, 'error').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
     const use = (from: string) =>
@@ -332,10 +332,11 @@ describe('an object that other code receives', () => {
     });
     const read = (file: string) => readEmbeddedScript({ file, name: 'S' }, false);
     expect((await read('a.mjs')).text).toContain('1:23,4');
-    expect((await read('b.mjs')).text).toContain('1:23,4');
+    await expect(read('b.mjs')).rejects.toThrow(/^b\.mjs:2: .* S .*"as const" or Object\.freeze/);
+    expect((await readEmbeddedScript({ file: 'b.mjs', name: 'S' }, true)).text).toContain('1:23,4');
     await expect(read('c.mjs')).rejects.toThrow('only known at run time');
     expect(warn.mock.calls).toEqual([
-      [expect.stringMatching(/^Warning: b\.mjs:2: .* S .*"as const" or Object\.freeze/)],
+      [expect.stringMatching(/^Warning: b\.mjs:2: .* S .*most likely value/)],
     ]);
   });
 });
@@ -393,25 +394,44 @@ it("gives each of a factory's scripts its own text, and refuses a variant that i
 });
 
 it.each([
-  ['b.mjs', 'export const O = { P: 6 * 60 };', '', true],
-  ['b.mjs', 'export const O = { P: 1 };', 'O.P = 2;', false],
-  ['b.mjs', 'export let O = { P: 1 }; O = { P: 2 };', '', false],
-  ['b.mjs', "const O = { P: 1 }; export * from './c.mjs';", '', true],
-  ['b.cjs', 'const O = { P: 1 }; module.exports = { O };', '', true],
-  ['b.cjs', 'const O = { P: 1 }, other = { P: 2 }; module.exports = { O: other };', '', true],
-  ['b.cjs', 'exports.O = exports.other = void 0; exports.O = { P: 1 };', '', true],
-  ['b.cjs', 'exports.O = { P: 1 }; exports.O.P = 2;', '', false],
-])(
-  'with an import from %s, %j, followed by %j, the script is exact: %s',
-  async (file, source, change, isExact) => {
-    enterProject({
-      'a.mjs': `import { O } from './${file}'; ${change} export const S = ${scriptWith('O.P')};`,
-      [file]: source,
-      'c.mjs': 'export const O = { P: 3 };',
-    });
-    const { S } = await import(pathToFileURL(resolve('a.mjs')).href);
-    const read = readEmbeddedScript({ file: 'a.mjs', name: 'S' }, false);
-    if (isExact) expect((await read).text).toBe(S);
-    else await expect(read).rejects.toThrow('only known at run time');
-  },
-);
+  ['b.mjs', 'export const O = Object.freeze({ P: 6 * 60 });', '', undefined],
+  ['b.mjs', 'export const O = { P: 1 };', '', 'b.mjs:1: this line lets code change'],
+  ['b.mjs', 'export const O = { P: 1 };', 'O.P = 2;', 'only known at run time'],
+  ['b.mjs', 'export let O = { P: 1 }; O = { P: 2 };', '', 'only known at run time'],
+  ['b.mjs', "const O = { P: 1 }; export * from './c.mjs';", '', undefined],
+  ['b.mjs', "import * as O from './c.mjs'; export { O };", '', undefined],
+  ['b.cjs', 'const O = Object.freeze({ P: 1 }); module.exports = { O };', '', undefined],
+  ['b.cjs', 'const O = { P: 1 }; module.exports = { O };', '', 'lets code change'],
+  [
+    'b.cjs',
+    'const O = { P: 1 }, other = Object.freeze({ P: 2 }); module.exports = { O: other };',
+    '',
+    undefined,
+  ],
+  ['b.cjs', 'exports.O = exports.other = void 0; exports.O = Object.freeze({ P: 1 });', '', undefined],
+  ['b.cjs', 'exports.O = { P: 1 }; exports.O.P = 2;', '', 'only known at run time'],
+])('with an import from %s, %j, followed by %j, the refusal is %s', async (file, source, change, refusal) => {
+  enterProject({
+    'a.mjs': `import { O } from './${file}'; ${change} export const S = ${scriptWith('O.P')};`,
+    [file]: source,
+    'c.mjs': 'export const O = Object.freeze({ P: 3 }), P = 4;',
+  });
+  const { S } = await import(pathToFileURL(resolve('a.mjs')).href);
+  const read = readEmbeddedScript({ file: 'a.mjs', name: 'S' }, false);
+  if (refusal === undefined) expect((await read).text).toBe(S);
+  else await expect(read).rejects.toThrow(refusal);
+});
+
+it.each([
+  ['export const O = { P: 1 }; const S = §', true],
+  ['const O = { P: 1 }; function f() { const S = §; }', true],
+  ['export const O = { P: 1 }; function f() { const S = §; }', false],
+  ['const O = { P: 1 }; function f() { const S = §; } export { O };', false],
+  ['const O = { P: 1 }; function f() { const S = §; } module.exports = { O };', false],
+])("in %j, the script is safe from the module's importers: %s", (source, isSafe) => {
+  const [script] = new Project(new Map([['a.js', source.replace('§', scriptWith('O.P'))]]), '.').scripts;
+  expect(script?.evaluateExactly()).toMatchObject({
+    dynamicFragments: [],
+    escapePlaces: { length: isSafe ? 0 : 1 },
+  });
+});
