@@ -15,8 +15,8 @@ import {
   offsetOf,
   type QueryWorker,
 } from './editor-help.ts';
-import { EDITOR_THEME } from './editor-theme.ts';
-import { LINE_MARKS, setLineTimes, setNextLine } from './line-mark.ts';
+import { EDITOR_THEME } from './style/editor-theme.ts';
+import { LINE_MARKS, setLineTimes, setNextLine } from './style/line-mark.ts';
 
 export interface Editor {
   readonly text: string;

@@ -8,7 +8,7 @@ import type { FromWorker, Input, KeyList, ProfileResult, Project, Run, StepState
 import { ClientPanel } from './client-panel.ts';
 import { element, elementById } from './element.ts';
 import { EngineClient } from './engine-client.ts';
-import { FileBar } from './file/file-bar.ts';
+import { FileBar } from './file-bar.ts';
 import { InputForm } from './input-form.ts';
 import { decodeLink, encodeLink, type LinkState } from './link.ts';
 import {

@@ -3,7 +3,7 @@
  */
 import { StateEffect, StateField } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView } from '@codemirror/view';
-import type { ProfileResult } from '../protocol.ts';
+import type { ProfileResult } from '../../protocol.ts';
 
 /** Shows each line's estimate beside it, and its share of the total as a bar behind it. */
 export const setLineTimes = StateEffect.define<ProfileResult['lines']>();

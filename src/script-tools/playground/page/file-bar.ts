@@ -2,12 +2,12 @@
  * The file menu, the Save button and the banner for conflicts, shown when `tidelock play` serves a project. The editor
  * always shows the text of the menu's entry. That file is polled, so changes from another editor appear in the page.
  */
-import type { Input } from '../../protocol.ts';
-import { element, elementById } from '../element.ts';
-import type { LinkState } from '../link.ts';
-import { createFileSource } from './file-source.ts';
-import { type FileState, OpenFile } from './open-file.ts';
-import { readTabState, type TabState, writeTabState } from './tab-storage.ts';
+import type { Input } from '../protocol.ts';
+import { element, elementById } from './element.ts';
+import { createFileSource } from './file/file-source.ts';
+import { type FileState, OpenFile } from './file/open-file.ts';
+import { readTabState, type TabState, writeTabState } from './file/tab-storage.ts';
+import type { LinkState } from './link.ts';
 
 /** How often to check the open file for changes on disk. */
 const POLL_INTERVAL_MS = 1000;
