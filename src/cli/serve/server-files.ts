@@ -3,6 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type ByteString, bytes, fromText, toText } from '../../base/bytes.ts';
 import { decodeServerFile } from '../../base/file/decode.ts';
+import { readLimitedFile } from '../../base/file/read-limited.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import { applyRules, formatUsers, parseUsers } from '../../embedded/core/acl/acl-file.ts';
 import { MESSAGE_BY_REASON } from '../../embedded/core/acl/rule-error.ts';
@@ -10,6 +11,7 @@ import type { User } from '../../embedded/core/acl/user.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import type { ServerFiles } from '../../embedded/core/port/server-files.ts';
 import { AofDirectory } from '../../embedded/persistence/aof/aof-directory.ts';
+import { MAX_TEXT_FILE_MB } from '../../script-tools/project/file/read-text.ts';
 import { type Directive, LINE_END } from './config-file.ts';
 import { rewriteConfiguration } from './config-rewrite.ts';
 import { replaceFile } from './replace-file.ts';
@@ -69,7 +71,7 @@ export function loadUsers(
 ): { readonly problem: string; readonly causes: readonly string[] } | undefined {
   let text: ByteString;
   try {
-    text = decodeServerFile(readFileSync(path));
+    text = decodeServerFile(readLimitedFile(path, MAX_TEXT_FILE_MB));
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const reason = code === 'ENOENT' ? 'No such file or directory' : describeSystemError(error);

@@ -9,18 +9,17 @@ import {
   BigNumber,
   Double,
   ErrorReply,
+  MAX_REPLY_DEPTH,
   MapReply,
   NULL_ARRAY,
   Push,
+  REPLY_TOO_DEEP,
   type Reply,
   SetReply,
   Status,
   Verbatim,
 } from '../../base/reply.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
-
-/** The maximum nesting depth of arrays, maps and sets. Real replies stay far below this. */
-const MAX_DEPTH = 1024;
 
 /** The maximum length in bytes of a status, error or number line. Servers don't send longer ones. */
 const MAX_LINE_BYTES = 1024 * 1024;
@@ -77,8 +76,7 @@ export class ReplyDecoder {
     for (;;) {
       if (isFrame(current)) {
         if (current.left > 0) {
-          if (this.#openFrames.length >= MAX_DEPTH)
-            throw new ReplyFormatError(`the reply is nested more than ${MAX_DEPTH} levels deep`);
+          if (this.#openFrames.length >= MAX_REPLY_DEPTH) throw new ReplyFormatError(REPLY_TOO_DEEP);
           this.#openFrames.push(current);
           return undefined;
         }

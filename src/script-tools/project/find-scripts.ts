@@ -11,6 +11,9 @@ import {
   OTHER_LANGUAGE_FILES,
 } from './file/find-files.ts';
 
+/** Windows and macOS treat `.LUA` as the same extension. */
+const LUA_FILES = '**/*.[lL][uU][aA]';
+
 export interface FoundFile {
   readonly path: string;
   /** The user named this file directly, rather than through a directory or a pattern. */
@@ -59,7 +62,7 @@ async function expandPathArgument(arg: string, selection: FileSelection): Promis
     await access(arg, constants.R_OK).catch((error: unknown) => {
       throw new Error(`cannot read ${arg}: ${describeSystemError(error)}`);
     });
-    return selection === 'all' ? findScriptFilesUnder(arg) : findFilesUnder(arg, ['**/*.lua'], options);
+    return selection === 'all' ? findScriptFilesUnder(arg) : findFilesUnder(arg, [LUA_FILES], options);
   }
   const path = withForwardSlashes(arg);
   if (found !== undefined) return [path];
@@ -78,7 +81,7 @@ async function expandPathArgument(arg: string, selection: FileSelection): Promis
 /** Returns the Lua files in a directory, and its source files other than tests and build output. */
 export function findScriptFilesUnder(directory: string): readonly string[] {
   return [
-    ...findFilesUnder(directory, ['**/*.lua']),
+    ...findFilesUnder(directory, [LUA_FILES]),
     ...findFilesUnder(directory, [JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES], {
       exclude: DEFAULT_EXCLUDED_GLOBS,
     }),

@@ -1,6 +1,7 @@
 /** Analyses a script or a function library, and returns everything that a generated module needs to know about it. */
 import { basename, relative } from 'node:path';
 import { fromText, toText } from '../../base/bytes.ts';
+import { checkSize } from '../../base/file/read-limited.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import {
   type ExpandedScript,
@@ -11,6 +12,7 @@ import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { createScriptLinter } from '../lint/lint.ts';
 import { makeSandboxes, type Sandboxes } from '../lint/sandbox/globals.ts';
 import { parseScriptSelector } from '../project/embedded/source/script-selector.ts';
+import { MAX_SCRIPT_MB } from '../project/file/read-text.ts';
 import { type LibraryFunction, readLibrary } from '../typed-script/signature/library.ts';
 import { readSignature, type Signature } from '../typed-script/signature/signature.ts';
 
@@ -52,6 +54,7 @@ export class ScriptCompiler {
     const shown = this.#displayPath(file);
     let compiled: CompiledLua | undefined;
     try {
+      checkSize(script.text.length, MAX_SCRIPT_MB);
       compiled = this.#compileIfValid(shown, script);
     } catch (error) {
       throw new Error(`${shown}: ${describeSystemError(error)}`, { cause: error });
@@ -103,7 +106,7 @@ export class ScriptCompiler {
  * rules out names such as `sha-256.lua`.
  */
 function parseNameAndKeyCount(file: string, text: string): readonly [name: string, keys: number] {
-  const whole = parseScriptSelector(file)?.name ?? basename(file, '.lua');
+  const whole = parseScriptSelector(file)?.name ?? basename(file).replace(/\.lua$/i, '');
   const [, name, keys] = /^(.+)-(\d{1,3})$/s.exec(whole) ?? [];
   const isCount = name !== undefined && (Number(keys) === 0 || text.includes(`KEYS[${Number(keys)}]`));
   return isCount ? [name, Number(keys)] : [whole, 0];

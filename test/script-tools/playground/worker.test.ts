@@ -30,6 +30,11 @@ describe('running a script in the playground', () => {
     });
   });
 
+  it('explains a reply that contains itself', async () => {
+    const run = await new ScriptWorkbench().run({ ...INPUT, script: 'local t = {} t[1] = t return t' }, always);
+    expect(run.reply).toContain('nested more than 1024 levels');
+  });
+
   it('shows the members of a JSON document, and which of them changed', async () => {
     const script = "redis.call('JSON.NUMINCRBY', 'doc', '$.n', 1)";
     const data = String.raw`JSON.SET doc $ '{"n":1,"a\"b":["é"]}'`;

@@ -7,6 +7,8 @@ import { type ByteString, bytes } from '../../../base/bytes.ts';
 import type { ExpandedScript, LineOrigin } from './expanded-script.ts';
 
 const INCLUDE_PATTERN = /^--+[ \t]*@include[ \t]+(["'])(.+?)\1[; \t\r]*$/;
+/** Each level takes stack space. */
+const MAX_INCLUDE_DEPTH = 100;
 
 /**
  * Reads a script and, recursively, the files that it includes.
@@ -52,7 +54,7 @@ function* expand(file: string): FileReadGenerator<ExpandedScript> {
   const includedFiles = new Set<string>();
   const includeErrors: string[] = [];
   const known = new Set([toForwardSlashes(normalize(file))]);
-  function* add(path: string, text: string): FileReadGenerator<void> {
+  function* add(path: string, text: string, depth: number): FileReadGenerator<void> {
     for (const [i, line] of text.split('\n').entries()) {
       lines.push(line);
       origins.push({ file: path, line: i + 1 });
@@ -60,15 +62,17 @@ function* expand(file: string): FileReadGenerator<ExpandedScript> {
       if (part === undefined || known.has(part)) continue;
       known.add(part);
       try {
+        if (depth === MAX_INCLUDE_DEPTH)
+          throw new Error(`includes are nested more than ${MAX_INCLUDE_DEPTH} deep`);
         const added = yield part;
         includedFiles.add(part);
-        yield* add(part, added.replace(/\r?\n$/, ''));
+        yield* add(part, added.replace(/\r?\n$/, ''), depth + 1);
       } catch (error) {
         includeErrors.push(`${(error as Error).message} (included from ${path}:${i + 1})`);
       }
     }
   }
-  yield* add(file, yield file);
+  yield* add(file, yield file, 0);
   return { text: bytes(lines.join('\n')), origins, includedFiles, includeErrors };
 }
 

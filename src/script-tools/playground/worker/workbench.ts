@@ -378,6 +378,10 @@ function truncateText(text: string): string {
 }
 
 function formatTruncatedReply(reply: Reply): string {
-  const text = formatReply(toResp2Reply(reply), { raw: false }).trimEnd();
-  return text.length <= MAX_REPLY_LENGTH ? text : `${text.slice(0, MAX_REPLY_LENGTH)}…`;
+  try {
+    const text = formatReply(toResp2Reply(reply), { raw: false }).trimEnd();
+    return text.length <= MAX_REPLY_LENGTH ? text : `${text.slice(0, MAX_REPLY_LENGTH)}…`;
+  } catch (error) {
+    return `The page can't show this reply: ${(error as Error).message}.`;
+  }
 }

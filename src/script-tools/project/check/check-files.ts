@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { type ByteString, bytes, fromBuffer, toText } from '../../../base/bytes.ts';
 import { tryOrUndefined } from '../../../base/error.ts';
 import { decodeSource, rejectNul } from '../../../base/file/decode.ts';
-import { describeSystemError } from '../../../base/system-error.ts';
+import { checkSize } from '../../../base/file/read-limited.ts';
 import { readExpandedSync } from '../../../embedded/scripting/include/expand.ts';
 import { type ExpandedScript, originOf } from '../../../embedded/scripting/include/expanded-script.ts';
 import type { LineAndColumn } from '../../lint/diagnostic/position.ts';
@@ -12,12 +12,18 @@ import type { Diagnostic, ScriptLinter } from '../../lint/lint.ts';
 import { UTF8_BOM } from '../../lint/rule/byte-order-mark.ts';
 import { NOT_CHECKED_MESSAGES } from '../../lint/rule/not-checked.ts';
 import type { EmbeddedScript } from '../embedded/embedded-script.ts';
-import { readEmbeddedAndImportedScripts } from '../embedded/read-source-files.ts';
+import { checkSourceSize, readEmbeddedAndImportedScripts } from '../embedded/read-source-files.ts';
 import { isSourceFile } from '../embedded/source/script-selector.ts';
 import { SourceModules } from '../embedded/source/source-file.ts';
 import type { FilePlace } from '../embedded/source/text.ts';
 import { findTypedLuaImports } from '../file/lua-imports.ts';
-import { type EditorTextLookup, readPreferringEditor, readScriptFile } from '../file/read-text.ts';
+import {
+  type EditorTextLookup,
+  explainFailure,
+  MAX_SCRIPT_MB,
+  readPreferringEditor,
+  readScriptFile,
+} from '../file/read-text.ts';
 import type { FoundFile } from '../find-scripts.ts';
 import type { Linters } from './config-file.ts';
 import type { EnclosingProject } from './enclosing-project.ts';
@@ -405,7 +411,9 @@ function readFiles(
         // exempt, because the shell may have added the BOM.
         return file === path && fromBuffer(content) !== text ? bytes(UTF8_BOM + text) : text;
       };
-      luaFiles.set(path, readExpandedSync(path, read));
+      const script = readExpandedSync(path, read);
+      explainFailure(`the script ${displayPath(path)}`, () => checkSize(script.text.length, MAX_SCRIPT_MB));
+      luaFiles.set(path, script);
     } catch (error) {
       readErrors.set(path, (error as Error).message);
     }
@@ -418,11 +426,11 @@ function isSource(path: string, language: string | undefined): boolean {
 }
 
 function readSourceFile(path: string): string {
-  try {
-    return rejectNul(decodeSource(readFileSync(path)));
-  } catch (error) {
-    throw new Error(`cannot read the source file ${path}: ${describeSystemError(error)}`);
-  }
+  const subject = `the source file ${path}`;
+  return checkSourceSize(
+    path,
+    explainFailure(subject, () => rejectNul(decodeSource(readFileSync(path)))),
+  );
 }
 
 function displayPath(file: string): string {

@@ -1,9 +1,22 @@
 /** Reads the scripts that are embedded in the strings of source files. */
 import { basename, dirname } from 'node:path';
+import { checkSize } from '../../../base/file/read-limited.ts';
+import { explainFailure } from '../file/read-text.ts';
 import { collectEmbeddedScripts, type EmbeddedScript } from './embedded-script.ts';
 import { createScriptFinder } from './script-candidate.ts';
 import { isSourceFile } from './source/script-selector.ts';
 import { SourceModule, type SourceModules } from './source/source-file.ts';
+import { SourceFile } from './source/text.ts';
+
+/** The limit for a source file that contains Lua. Its tokens take about 70 times its size in memory. */
+const MAX_SOURCE_MB = 5;
+
+/** Returns the source. @throws Error if it may contain scripts, but is too large to search for them */
+export function checkSourceSize(path: string, source: string): string {
+  if (!isGenerated(source) && new SourceModule(new SourceFile(path, source)).mayHaveScript)
+    explainFailure(`the source file ${path}`, () => checkSize(source.length, MAX_SOURCE_MB));
+  return source;
+}
 
 /** Whether `tidelock bundle` generated a file. Such files are skipped, because their scripts come from other files. */
 export function isGenerated(source: string): boolean {

@@ -5,7 +5,7 @@ import { decodeSource, decodeText } from '../../../base/file/decode.ts';
 import { readLimitedFile, readLimitedStream } from '../../../base/file/read-limited.ts';
 import { describeSystemError } from '../../../base/system-error.ts';
 
-/** The limit for a script that a tool analyses, which takes about 120 times its size in memory. */
+/** The limit for a script that a tool analyses, with its includes. That takes over 100 times its size in memory. */
 export const MAX_SCRIPT_MB = 2;
 /** The limit for any other text file, including a script that is only sent to a server. */
 export const MAX_TEXT_FILE_MB = 16;
@@ -26,12 +26,15 @@ const decodeToUtf8: Decode = (content) => fromText(decodeText(content));
  * @throws Error with a one-line message if the file can't be read or decoded
  */
 export async function readText(file: string, what: string, decode = decodeToUtf8): Promise<ByteString> {
-  const piped = file === '-' ? readLimitedStream(process.stdin, MAX_TEXT_FILE_MB) : undefined;
-  try {
-    return decode((await piped) ?? readLimitedFile(file, MAX_TEXT_FILE_MB));
-  } catch (error) {
-    throw explainFailure(`${what} ${file}`, error);
-  }
+  const subject = `${what} ${file}`;
+  const piped = file === '-' ? await readStandardInput(subject) : undefined;
+  return explainFailure(subject, () => decode(piped ?? readLimitedFile(file, MAX_TEXT_FILE_MB)));
+}
+
+function readStandardInput(subject: string): Promise<Buffer> {
+  return readLimitedStream(process.stdin, MAX_TEXT_FILE_MB).catch((error) =>
+    Promise.reject(createReadError(subject, error)),
+  );
 }
 
 /** Reads a script, preferring the editor's text if the file is open. */
@@ -45,12 +48,10 @@ export function readPreferringEditor(file: string, readEditorText?: EditorTextLo
  * Node's thread pool would take several times as long as this synchronous read.
  */
 export function readScriptFile(file: string): { readonly text: ByteString; readonly content: Buffer } {
-  try {
+  return explainFailure(`the script ${file}`, () => {
     const content = readLimitedFile(file, MAX_SCRIPT_MB);
     return { text: decodeToUtf8(content), content };
-  } catch (error) {
-    throw explainFailure(`the script ${file}`, error);
-  }
+  });
 }
 
 /** Reads a file that is only searched for something. A file that can't be read is treated as empty. */
@@ -62,6 +63,15 @@ export function readSourceOrEmpty(path: string): string {
   }
 }
 
-function explainFailure(subject: string, error: unknown): Error {
+/** @throws Error that names the subject, if `read` throws */
+export function explainFailure<T>(subject: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw createReadError(subject, error);
+  }
+}
+
+function createReadError(subject: string, error: unknown): Error {
   return new Error(`cannot read ${subject}: ${describeSystemError(error)}`);
 }
