@@ -13,4 +13,4 @@ export {
   lintProject,
 } from './script-tools/project/check/check-project.ts';
 export type { FileDiagnostic } from './script-tools/project/check/file-diagnostic.ts';
-export type { FilePlace } from './script-tools/project/embedded/source/text.ts';
+export type { FilePlace } from './script-tools/project/embedded/source/file-position.ts';

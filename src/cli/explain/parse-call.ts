@@ -1,7 +1,8 @@
 /** Parses EVAL, EVALSHA and FCALL commands, as slow logs, MONITOR, loggers and Node's `inspect` print them. */
 import { bytes, fromText } from '../../base/bytes.ts';
 import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
-import { decodeStringLiteral, SourceFile } from '../../script-tools/project/embedded/source/text.ts';
+import { SourceFile } from '../../script-tools/project/embedded/source/file-position.ts';
+import { decodeStringLiteral } from '../../script-tools/project/embedded/source/string-literal.ts';
 import { identify, type Mention } from './mention.ts';
 
 export const COMMAND_PATTERN = /\b(evalsha|eval|fcall)(?:_ro)?(?=["'\s]|$)/gi;

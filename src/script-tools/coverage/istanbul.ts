@@ -1,7 +1,7 @@
 /** Adds Lua coverage to a report in Istanbul's format, which Jest, Vitest, c8 and nyc all use. */
 import { resolve } from 'node:path';
 import type { EmbeddedScript } from '../project/embedded/embedded-script.ts';
-import { indexToFileOffset } from '../project/embedded/source/text.ts';
+import { indexToFileOffset } from '../project/embedded/source/fragment.ts';
 import type { FileCoverage } from './file-coverage.ts';
 
 interface Range {

@@ -6,7 +6,7 @@ import type { LineMap } from '../../embedded/scripting/include/locate-source.ts'
 import { placeholderCode } from '../lint/syntax/placeholder.ts';
 import { assembleScript } from '../project/embedded/assembled-script.ts';
 import type { EmbeddedScript } from '../project/embedded/embedded-script.ts';
-import type { Fragment } from '../project/embedded/source/text.ts';
+import type { Fragment } from '../project/embedded/source/fragment.ts';
 import type { LuaFile, Project } from '../project/project.ts';
 import { FileCoverage } from './file-coverage.ts';
 

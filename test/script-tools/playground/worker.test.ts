@@ -31,7 +31,10 @@ describe('running a script in the playground', () => {
   });
 
   it('explains a reply that contains itself', async () => {
-    const run = await new ScriptWorkbench().run({ ...INPUT, script: 'local t = {} t[1] = t return t' }, always);
+    const run = await new ScriptWorkbench().run(
+      { ...INPUT, script: 'local t = {} t[1] = t return t' },
+      always,
+    );
     expect(run.reply).toContain('nested more than 1024 levels');
   });
 

@@ -13,9 +13,9 @@ import { UTF8_BOM } from '../../lint/rule/byte-order-mark.ts';
 import { NOT_CHECKED_MESSAGES } from '../../lint/rule/not-checked.ts';
 import type { EmbeddedScript } from '../embedded/embedded-script.ts';
 import { checkSourceSize, readEmbeddedAndImportedScripts } from '../embedded/read-source-files.ts';
+import type { FilePlace } from '../embedded/source/file-position.ts';
 import { isSourceFile } from '../embedded/source/script-selector.ts';
 import { SourceModules } from '../embedded/source/source-file.ts';
-import type { FilePlace } from '../embedded/source/text.ts';
 import { findTypedLuaImports } from '../file/lua-imports.ts';
 import {
   type EditorTextLookup,

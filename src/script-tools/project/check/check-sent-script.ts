@@ -5,7 +5,7 @@ import type { CompatServer } from '../../../embedded/compat/compat.ts';
 import type { LineOrigin } from '../../../embedded/scripting/include/expanded-script.ts';
 import type { Finding } from '../../lint/lint.ts';
 import { rewriteOpeningLineNumber } from '../../lint/rule/syntax.ts';
-import { indexToFileOffset } from '../embedded/source/text.ts';
+import { indexToFileOffset } from '../embedded/source/fragment.ts';
 import { readSourceOrEmpty } from '../file/read-text.ts';
 import type { LocatedScript } from '../origin/script-locator.ts';
 import type { Project } from '../project.ts';

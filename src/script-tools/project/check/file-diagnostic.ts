@@ -3,7 +3,7 @@ import { type Fix, mapFix } from '../../lint/diagnostic/fix.ts';
 import type { LineAndColumn } from '../../lint/diagnostic/position.ts';
 import type { Diagnostic, Finding } from '../../lint/lint.ts';
 import { rewriteOpeningLineNumber } from '../../lint/rule/syntax.ts';
-import type { FilePlace } from '../embedded/source/text.ts';
+import type { FilePlace } from '../embedded/source/file-position.ts';
 
 /** A diagnostic from `lintProject`: a problem, the file that contains it, and a quick fix if there is one. */
 export interface FileDiagnostic extends Finding {

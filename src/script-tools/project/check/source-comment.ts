@@ -7,8 +7,9 @@ import { bytes, fromText } from '../../../base/bytes.ts';
 import { type Directives, readDirectives } from '../../lint/comment.ts';
 import { LineIndex } from '../../lint/diagnostic/position.ts';
 import { textOf } from '../embedded/source/declaration.ts';
+import { findLastAtOrBefore } from '../embedded/source/file-position.ts';
+import type { ConstantFragment } from '../embedded/source/fragment.ts';
 import type { SourceModule } from '../embedded/source/source-file.ts';
-import { type ConstantFragment, findLastAtOrBefore } from '../embedded/source/text.ts';
 
 /** Whether a `tidelock: ignore` comment in a script or a source file covers a line. The text needn't compile. */
 export function isIgnoredInText(text: string, rule: string, line: number): boolean {

@@ -1,12 +1,12 @@
 /** Joins the pieces of an embedded script, and maps between its offsets and positions in the user's files. */
+
+import { type FilePlace, findLastAtOrBefore } from './source/file-position.ts';
 import {
   type DynamicFragment,
-  type FilePlace,
   type Fragment,
   filePositionToIndex,
-  findLastAtOrBefore,
   indexToFileOffset,
-} from './source/text.ts';
+} from './source/fragment.ts';
 
 export interface AssembledScript {
   readonly text: string;

@@ -11,8 +11,9 @@ import { type AssembledScript, assembleScript, type PlaceholderFiller } from './
 import { isTrimmed, trimBeforeShebang } from './evaluator/value.ts';
 import { looksLikeLua } from './lua-text.ts';
 import { evaluateExactly, isAppended, type ScriptCandidate } from './script-candidate.ts';
+import type { FilePlace } from './source/file-position.ts';
+import { type DynamicFragment, type Fragment, indexToFileOffset } from './source/fragment.ts';
 import type { SourceModules } from './source/source-file.ts';
-import { type DynamicFragment, type FilePlace, type Fragment, indexToFileOffset } from './source/text.ts';
 
 /** A script that is embedded in the strings of a source file. Its `text` is what the application sends to Redis. */
 export interface EmbeddedScript extends ExpandedScript {

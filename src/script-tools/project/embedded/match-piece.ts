@@ -13,7 +13,9 @@ import {
   type SegmentMatch,
   toOriginsByLine,
 } from './match-script.ts';
-import { decodeStringLiteral, type Fragment, SourceFile } from './source/text.ts';
+import { SourceFile } from './source/file-position.ts';
+import type { Fragment } from './source/fragment.ts';
+import { decodeStringLiteral } from './source/string-literal.ts';
 import type { Token } from './source/token.ts';
 
 /** Matches the text in a Lua file that a loader may replace: placeholders, and `@include` lines. */

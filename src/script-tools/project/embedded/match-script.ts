@@ -2,7 +2,7 @@
  * Matches a script that the server received against a script embedded in a source file. Whitespace is ignored, because
  * applications trim and reindent scripts. A value that is interpolated at run time acts as a wildcard.
  */
-import { type ConstantFragment, type Fragment, indexToFileOffset } from './source/text.ts';
+import { type ConstantFragment, type Fragment, indexToFileOffset } from './source/fragment.ts';
 
 /** Maps each 1-based line of a received script to its file and line. */
 export type OriginsByLine = ReadonlyMap<number, { readonly file: string; readonly line: number }>;

@@ -4,9 +4,9 @@ import { checkSize } from '../../../base/file/read-limited.ts';
 import { explainFailure } from '../file/read-text.ts';
 import { collectEmbeddedScripts, type EmbeddedScript } from './embedded-script.ts';
 import { createScriptFinder } from './script-candidate.ts';
+import { SourceFile } from './source/file-position.ts';
 import { isSourceFile } from './source/script-selector.ts';
 import { SourceModule, type SourceModules } from './source/source-file.ts';
-import { SourceFile } from './source/text.ts';
 
 /** The limit for a source file that contains Lua. Its tokens take about 70 times its size in memory. */
 const MAX_SOURCE_MB = 5;

@@ -17,8 +17,9 @@ import {
 } from './evaluator/value.ts';
 import { isJavaScript, looksLikeLua } from './lua-text.ts';
 import { findAssignedNameIndex, type TokenPosition, textOf } from './source/declaration.ts';
+import type { FilePlace } from './source/file-position.ts';
+import type { ConstantFragment, Fragment } from './source/fragment.ts';
 import type { SourceModule, SourceModules } from './source/source-file.ts';
-import type { ConstantFragment, FilePlace, Fragment } from './source/text.ts';
 import type { StringToken, Token } from './source/token.ts';
 import { findEnclosingBracket } from './source/token-range.ts';
 

@@ -8,8 +8,8 @@ import { CONFIG_FILE_NAME, Linters } from '../check/config-file.ts';
 import { type EnclosingProject, findEnclosingProject } from '../check/enclosing-project.ts';
 import type { FileDiagnostic } from '../check/file-diagnostic.ts';
 import { LuaIndex } from '../check/lua-index.ts';
+import { type FilePlace, SourceFile } from '../embedded/source/file-position.ts';
 import { isSourceFile } from '../embedded/source/script-selector.ts';
-import { type FilePlace, SourceFile } from '../embedded/source/text.ts';
 
 /** A diagnostic with 1-based positions, and its quick fix as a replacement of one range of offsets. */
 export interface Problem {

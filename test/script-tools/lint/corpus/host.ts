@@ -1,7 +1,7 @@
 /** The files in which a script is linted: a Lua file, its original source file, or a generated source file. */
 
 import type { EmbeddedScript } from '../../../../src/script-tools/project/embedded/embedded-script.ts';
-import { indexToFileOffset } from '../../../../src/script-tools/project/embedded/source/text.ts';
+import { indexToFileOffset } from '../../../../src/script-tools/project/embedded/source/fragment.ts';
 import type { Edit, Span } from './parsed-script.ts';
 
 export interface Host {

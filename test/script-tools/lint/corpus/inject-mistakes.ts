@@ -10,9 +10,9 @@ import { makeSandboxes } from '../../../../src/script-tools/lint/sandbox/globals
 import { checkFiles } from '../../../../src/script-tools/project/check/check-files.ts';
 import { listHeaderDeclarations } from '../../../../src/script-tools/project/check/fragment.ts';
 import { readEmbeddedScripts } from '../../../../src/script-tools/project/embedded/read-source-files.ts';
+import { SourceFile } from '../../../../src/script-tools/project/embedded/source/file-position.ts';
 import { isSourceFile } from '../../../../src/script-tools/project/embedded/source/script-selector.ts';
 import { SourceModules } from '../../../../src/script-tools/project/embedded/source/source-file.ts';
-import { SourceFile } from '../../../../src/script-tools/project/embedded/source/text.ts';
 import type { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
 import { LuaError } from '../../../../src/vm/index.ts';
 import type { Change, MistakeKind } from './change.ts';

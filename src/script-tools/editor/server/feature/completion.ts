@@ -7,7 +7,7 @@ import { usageOf } from '../../../lint/diagnostic/usage.ts';
 import { commandOf, completionsAfter } from '../../../lint/editor/command.ts';
 import { type NameCompletion, nameCompletions } from '../../../lint/editor/name.ts';
 import { type DraftRequest, requestAt } from '../../../lint/editor/request.ts';
-import type { FilePlace } from '../../../project/embedded/source/text.ts';
+import type { FilePlace } from '../../../project/embedded/source/file-position.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 import { type Script, spanOf } from '../project/script.ts';

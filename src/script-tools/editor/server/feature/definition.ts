@@ -2,7 +2,7 @@
 import type { Location } from 'vscode-languageserver/node';
 import { parseIncludeLine } from '../../../../embedded/scripting/include/expand.ts';
 import { type NameUse, nameAt } from '../../../lint/editor/name-use.ts';
-import type { FilePlace } from '../../../project/embedded/source/text.ts';
+import type { FilePlace } from '../../../project/embedded/source/file-position.ts';
 import { locationOf, type Span } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 import { spanOf } from '../project/script.ts';

@@ -6,7 +6,7 @@ import { parseIncludeLine } from '../../../../embedded/scripting/include/expand.
 import type { RuleName } from '../../../lint/diagnostic/rule.ts';
 import { checkOneFile, endColumnOf } from '../../../project/check/check-one-file.ts';
 import type { FileDiagnostic } from '../../../project/check/file-diagnostic.ts';
-import type { FilePlace } from '../../../project/embedded/source/text.ts';
+import type { FilePlace } from '../../../project/embedded/source/file-position.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 

@@ -5,7 +5,7 @@ import { commandOf } from '../../../lint/editor/command.ts';
 import { nameAt } from '../../../lint/editor/name-use.ts';
 import { requestAt } from '../../../lint/editor/request.ts';
 import { formatType } from '../../../lint/value/format-type.ts';
-import type { FilePlace } from '../../../project/embedded/source/text.ts';
+import type { FilePlace } from '../../../project/embedded/source/file-position.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 import { type Script, spanOf } from '../project/script.ts';

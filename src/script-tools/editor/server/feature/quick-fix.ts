@@ -7,8 +7,8 @@ import {
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
 import type { Fix } from '../../../lint/diagnostic/fix.ts';
+import type { FilePlace } from '../../../project/embedded/source/file-position.ts';
 import { isSourceFile } from '../../../project/embedded/source/script-selector.ts';
-import type { FilePlace } from '../../../project/embedded/source/text.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 import { lintOpenFile } from './diagnostic.ts';

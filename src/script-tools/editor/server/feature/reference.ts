@@ -1,7 +1,7 @@
 /** Find references: every use of a local variable, in all scripts that contain its declaration. */
 import type { Location } from 'vscode-languageserver/node';
 import { findNameUses, type NameUse } from '../../../lint/editor/name-use.ts';
-import type { FilePlace } from '../../../project/embedded/source/text.ts';
+import type { FilePlace } from '../../../project/embedded/source/file-position.ts';
 import { locationOf, type Span } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 import { type RelatedCode, readRelatedCode } from '../project/related-code.ts';

@@ -2,7 +2,7 @@
 import { ErrorCodes, ResponseError, type TextEdit, type WorkspaceEdit } from 'vscode-languageserver/node';
 import { TOKEN_BY_KEYWORD } from '../../../../vm/code/token.ts';
 import { findNameUses, type NameUse } from '../../../lint/editor/name-use.ts';
-import type { FilePlace } from '../../../project/embedded/source/text.ts';
+import type { FilePlace } from '../../../project/embedded/source/file-position.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 import { readRelatedCode } from '../project/related-code.ts';

@@ -3,7 +3,7 @@ import type { SignatureHelp } from 'vscode-languageserver/node';
 import { usageParts } from '../../../lint/diagnostic/usage.ts';
 import { commandOf, parameterIndexAt } from '../../../lint/editor/command.ts';
 import { requestAt } from '../../../lint/editor/request.ts';
-import type { FilePlace } from '../../../project/embedded/source/text.ts';
+import type { FilePlace } from '../../../project/embedded/source/file-position.ts';
 import type { Project } from '../project/project.ts';
 
 export async function signatureHelp(place: FilePlace, project: Project): Promise<SignatureHelp | undefined> {

@@ -1,7 +1,7 @@
 /** Converts between our paths and 1-based positions, and the protocol's URIs and 0-based positions. */
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Location, Position, Range } from 'vscode-languageserver/node';
-import type { FilePlace } from '../../../project/embedded/source/text.ts';
+import type { FilePlace } from '../../../project/embedded/source/file-position.ts';
 
 /**
  * Converts a file URI to a path with forward slashes. Other URIs, such as that of an untitled document, are returned

@@ -9,9 +9,9 @@ import { findMarkedDirectory } from '../../../project/check/enclosing-project.ts
 import { LuaIndex } from '../../../project/check/lua-index.ts';
 import type { EmbeddedScript } from '../../../project/embedded/embedded-script.ts';
 import { readEmbeddedScripts } from '../../../project/embedded/read-source-files.ts';
+import type { FilePlace } from '../../../project/embedded/source/file-position.ts';
 import { isSourceFile } from '../../../project/embedded/source/script-selector.ts';
 import { SourceModules } from '../../../project/embedded/source/source-file.ts';
-import type { FilePlace } from '../../../project/embedded/source/text.ts';
 import { type EditorTextLookup, readPreferringEditor } from '../../../project/file/read-text.ts';
 import type { OpenFiles } from './open-files.ts';
 import { fromEmbeddedScript, fromLuaFiles, type Script } from './script.ts';

@@ -7,9 +7,9 @@ import { readExpandedSync } from '../../../../embedded/scripting/include/expand.
 import { findRelatedSources } from '../../../project/check/related-sources.ts';
 import { listLiterals } from '../../../project/embedded/match-piece.ts';
 import { isGenerated, readEmbeddedAndImportedScripts } from '../../../project/embedded/read-source-files.ts';
+import type { ConstantFragment } from '../../../project/embedded/source/fragment.ts';
 import { isSourceFile } from '../../../project/embedded/source/script-selector.ts';
 import { SourceModules } from '../../../project/embedded/source/source-file.ts';
-import type { ConstantFragment } from '../../../project/embedded/source/text.ts';
 import { findFiles, JAVASCRIPT_FILES } from '../../../project/file/find-files.ts';
 import { readPreferringEditor } from '../../../project/file/read-text.ts';
 import type { Project } from './project.ts';

@@ -8,7 +8,8 @@ import {
 import { placeholderCode } from '../../../lint/syntax/placeholder.ts';
 import { assembleScript } from '../../../project/embedded/assembled-script.ts';
 import type { EmbeddedScript } from '../../../project/embedded/embedded-script.ts';
-import type { FilePlace, Fragment } from '../../../project/embedded/source/text.ts';
+import type { FilePlace } from '../../../project/embedded/source/file-position.ts';
+import type { Fragment } from '../../../project/embedded/source/fragment.ts';
 import type { Span } from './location.ts';
 
 export interface Script {

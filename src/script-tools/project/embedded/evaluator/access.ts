@@ -1,7 +1,7 @@
 /** Reads the syntax around one occurrence of a name: the properties that it accesses, and the variable that it means. */
 import { type TokenPosition, textOf } from '../source/declaration.ts';
+import { findLastAtOrBefore } from '../source/file-position.ts';
 import type { SourceModule } from '../source/source-file.ts';
-import { findLastAtOrBefore } from '../source/text.ts';
 import type { Token } from '../source/token.ts';
 import {
   endsValue,

@@ -1,6 +1,7 @@
 /** Folds constant arithmetic, such as `6 * 60 * 1000`, and prints numbers as JavaScript does. */
+
+import type { SourceFile } from '../source/file-position.ts';
 import { languageOf } from '../source/host-language.ts';
-import type { SourceFile } from '../source/text.ts';
 import { type Scope, UNKNOWN, type Value } from './value.ts';
 
 interface Operator {

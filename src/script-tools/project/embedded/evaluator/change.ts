@@ -1,7 +1,7 @@
 /** A possible change to a value, and its effect on what the evaluator knows. */
 import type { TokenPosition } from '../source/declaration.ts';
+import type { FilePlace } from '../source/file-position.ts';
 import type { SourceModule } from '../source/source-file.ts';
-import type { FilePlace } from '../source/text.ts';
 import { offsetOf, type Path } from './access.ts';
 import type { Call } from './callee.ts';
 import type { Evaluator, Value } from './value.ts';

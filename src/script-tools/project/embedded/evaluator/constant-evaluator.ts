@@ -4,8 +4,10 @@
  */
 
 import { type TokenPosition, textOf } from '../source/declaration.ts';
+import type { FilePlace } from '../source/file-position.ts';
+import type { Fragment } from '../source/fragment.ts';
 import type { SourceModule, SourceModules } from '../source/source-file.ts';
-import { decodeStringLiteral, type FilePlace, type Fragment } from '../source/text.ts';
+import { decodeStringLiteral } from '../source/string-literal.ts';
 import type { StringToken, Token } from '../source/token.ts';
 import {
   endsExpression,

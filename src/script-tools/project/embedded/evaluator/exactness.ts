@@ -4,9 +4,9 @@
  */
 
 import { type Declaration, type TokenPosition, textOf } from '../source/declaration.ts';
+import { findLastAtOrBefore } from '../source/file-position.ts';
 import { languageOf } from '../source/host-language.ts';
 import type { SourceModule } from '../source/source-file.ts';
-import { findLastAtOrBefore } from '../source/text.ts';
 import type { Token } from '../source/token.ts';
 import { findEnclosingBracket, indexAfterClosingBracket } from '../source/token-range.ts';
 import {

@@ -3,8 +3,8 @@
  * happens to an object afterwards can't change their text.
  */
 import { textOf } from '../source/declaration.ts';
+import { findLastAtOrBefore } from '../source/file-position.ts';
 import type { SourceModule } from '../source/source-file.ts';
-import { findLastAtOrBefore } from '../source/text.ts';
 import type { Token } from '../source/token.ts';
 import { indexAfterClosingBracket } from '../source/token-range.ts';
 

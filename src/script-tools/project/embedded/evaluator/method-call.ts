@@ -1,7 +1,7 @@
 /** Evaluates the methods of strings and arrays, such as `trim`, `replace` and `join`. */
 import { type TokenPosition, textOf } from '../source/declaration.ts';
+import type { Fragment } from '../source/fragment.ts';
 import { languageOf } from '../source/host-language.ts';
-import type { Fragment } from '../source/text.ts';
 import type { Token } from '../source/token.ts';
 import { findItemEnd, indexAfterClosingBracket } from '../source/token-range.ts';
 import {

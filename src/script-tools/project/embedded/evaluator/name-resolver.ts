@@ -1,8 +1,9 @@
 /** Resolves variables, class fields and imports to their values, and doubts those that the source may change. */
 import { type Declaration, type TokenPosition, textOf } from '../source/declaration.ts';
+import type { SourceFile } from '../source/file-position.ts';
+import type { Fragment } from '../source/fragment.ts';
 import { languageOf } from '../source/host-language.ts';
 import { SourceModule, type SourceModules } from '../source/source-file.ts';
-import type { Fragment, SourceFile } from '../source/text.ts';
 import { applyChanges, type Change } from './change.ts';
 import {
   findFieldChanges,

@@ -1,13 +1,8 @@
 /** The result of evaluating an expression in a source file, and the string operations on such results. */
 import type { TokenPosition } from '../source/declaration.ts';
+import type { FilePlace, SourceFile } from '../source/file-position.ts';
+import { type ConstantFragment, type Fragment, indexToFileOffset } from '../source/fragment.ts';
 import type { SourceModule } from '../source/source-file.ts';
-import {
-  type ConstantFragment,
-  type FilePlace,
-  type Fragment,
-  indexToFileOffset,
-  type SourceFile,
-} from '../source/text.ts';
 import type { Token } from '../source/token.ts';
 
 /** `Object.freeze` protects an object's own properties, and `as const` the nested ones too. */

@@ -1,5 +1,5 @@
 /** Finds the declarations, imports and exports of a source file, and the token where each declared value starts. */
-import { findLastAtOrBefore } from './text.ts';
+import { findLastAtOrBefore } from './file-position.ts';
 import type { Token } from './token.ts';
 
 /** A position in a list of tokens. */

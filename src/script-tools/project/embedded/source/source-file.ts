@@ -6,10 +6,10 @@ import { tryOrUndefined } from '../../../../base/error.ts';
 import { decodeSource } from '../../../../base/file/decode.ts';
 import type { EditorTextLookup } from '../../file/read-text.ts';
 import { type Declarations, findDeclarations, type TokenPosition } from './declaration.ts';
+import { SourceFile } from './file-position.ts';
 import { languageOf, readHostLanguageTokens } from './host-language.ts';
 import { ImportAliases } from './import-alias.ts';
 import { isJavaScriptFile } from './script-selector.ts';
-import { SourceFile } from './text.ts';
 import { readTokens, type Token } from './token.ts';
 
 /**

@@ -3,10 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import {
-  decodeStringLiteral,
-  SourceFile,
-} from '../../../../../src/script-tools/project/embedded/source/text.ts';
+import { SourceFile } from '../../../../../src/script-tools/project/embedded/source/file-position.ts';
+import { decodeStringLiteral } from '../../../../../src/script-tools/project/embedded/source/string-literal.ts';
 import {
   readTokens,
   type StringToken,
