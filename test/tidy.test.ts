@@ -24,8 +24,8 @@ import {
 } from './support/source-code.ts';
 
 const MAX_DIRECTORY_FILES = 20;
-/** These contain one file for each command family or lint rule, so they may be larger. */
-const UNIFORM_DIRECTORIES = new Set(['embedded/commands', 'script-tools/lint/rule']);
+/** These contain one file for each command family, lint rule or lock script, so they may be larger. */
+const UNIFORM_DIRECTORIES = new Set(['embedded/commands', 'script-tools/lint/rule', 'locks/redlock/script']);
 /**
  * Public options and errors, which are at the top of their directory so that readers find them. Its subdirectories import
  * them, so for the direction of imports, each counts as a directory of its own.

@@ -4,8 +4,9 @@
 -- that the server has neither lost data nor joined the quorum in between. The mark contains the run ID and the time, so
 -- neither a repeated request nor a restart from older data can bring it back.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
--- ARGV[3..4]  flags: `run-id` if marks contain the run ID, and `quorum` if there are other servers; and a unique name
---             for this read
+-- ARGV[3]     flags
+-- ARGV[4]     read_name
+--   The flags are `run-id` if marks contain the run ID, and `quorum` if there are other servers. The name is unique
 -- Returns     one of:
 --   voting high= marks=          the marks, separated by commas, are those of all servers with which this one started.
 --                                It is `later` if the quorum started without it, and missing if no quorum has admitted it
@@ -14,8 +15,9 @@
 --   unrecovered until_ms= high=  that period is over, but admit.lua hasn't recovered the counters yet
 --- @include "part/head"
 --- @include "part/clock"
---- @include "part/server-id"
+--- @include "part/info"
 
+local tagged = read_head()
 local flags, read_name = ARGV[3], ARGV[4]
 local run_now = string.find(flags, 'run-id', 1, true) and info_field(info('server'), 'run_id') or ''
 local stored_high, run, stored_until, mark, begun = unpack(redis.call('HMGET', KEYS[1], 'high', 'run', 'until', 'mark', 'begun'))

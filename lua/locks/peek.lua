@@ -1,6 +1,6 @@
 -- Reads who holds locks (spec: peek). It only writes to restore an evicted lock.
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua, which can make the whole reply `unchecked`
--- KEYS[3..]   two for each request: the lock and its counter
+-- KEYS[3..]   for each resource: lock, counter
 -- Returns     a line for each request:
 --   holder value= token= left_ms= readers=   for a shared lock, the reader that stays longest and the latest token. A string
 --                                            that isn't tidelock's has the value `-` and the token 0
@@ -8,11 +8,13 @@
 --   quarantined left_ms= why=                the lock is missing, but its holder may still reclaim it
 --   broken message
 --- @include "part/record"
-if not is_checked then
+--- @include "part/refusal"
+--- @include "part/read-locks"
+
+local tagged, record = read_record()
+if not record.is_checked then
   return tagged('unchecked')
 end
---- @include "part/refusal"
---- @include "part/holder"
 
 local HOLDER = 'holder value=%s token=%s left_ms=%.0f readers=%d'
 
@@ -31,7 +33,7 @@ local function peek(lock, counter)
   local now, count, last = now_ms(), 0, nil
   local readers = redis.call('ZRANGEBYSCORE', lock, string.format('(%.0f', now), '+inf', 'WITHSCORES')
   for i = 1, #readers, 2 do
-    if readers[i] ~= WAITING_WRITER then
+    if readers[i] ~= read_locks.WAITING_WRITER then
       count, last = count + 1, i
     end
   end
@@ -39,11 +41,11 @@ local function peek(lock, counter)
     local token = redis.call('GET', counter) or '0'
     return string.format(HOLDER, readers[last], token, readers[last + 1] - now, count)
   end
-  return until_ms and until_ms > now and refusal() or 'free'
+  return record.until_ms and record.until_ms > now and refusal(record) or 'free'
 end
 
-if backups then
-  backups.restore(3, #KEYS, 2)
+if record.backups then
+  record.backups.restore(3, #KEYS, 2)
 end
 local answers = {}
 for i = 3, #KEYS, 2 do

@@ -2,13 +2,16 @@
 -- As in Lamport's bakery algorithm, a client keeps the largest ticket that a quorum has given it. A later client meets it
 -- on one of those servers, and gets a larger one.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
--- KEYS[2..]   two sorted sets for each resource: its clients by ticket, and the same clients by deadline
--- ARGV[3]     the command that notifies waiting clients: PUBLISH, or SPUBLISH on a cluster
--- ARGV[4..]   five for each request: number of resources; client; its ticket, or `new`; how long it keeps its place, ms; and
---             `stay` to take or renew that place, `leave`, or `give-up`, which leaves and notifies the other clients
+-- KEYS[2..]   for each resource: by_ticket, by_deadline
+-- ARGV[3]     publish
+-- ARGV[4..]   for each request: count, waiter, ticket, life_ms, action
+--   Both keys are sorted sets of the same waiters. The ticket is `new` at first. `action` is `stay` to keep a place for `life_ms`,
+--   `leave`, or `give-up`, which leaves and notifies the other clients
 -- Returns     a line for each request: `place ahead= ticket=`, with the largest number of clients ahead in any queue; or `left`
 --- @include "part/head"
 --- @include "part/clock"
+
+local tagged = read_head()
 
 local function leave(queue, alive, waiter)
   redis.call('ZREM', queue, waiter)

@@ -1,12 +1,14 @@
 -- Stops a replaced master from granting locks (spec: retire). Sentinel leaves it writable for longer than the default TTL,
 -- so the lock of a holder that has moved to the new master would expire here, and go to a client that has stayed.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
--- ARGV[3]   how much longer a replaced master may accept writes, ms. With 0, nothing is paused
--- ARGV[4]   `since` on the new master. The same date shows that this is that server, under another address
+-- ARGV[3..4]   pause_ms, new_master_since
+--   A replaced master may accept writes for `pause_ms` longer. With 0, nothing is paused. If this server has the same `since` as
+--   the new master, it is that server, under another address
 -- Returns   `retired`, or `unchanged`
 --- @include "part/head"
 --- @include "part/clock"
 
+local tagged = read_head()
 local pause_ms, new_master_since = tonumber(ARGV[3]), ARGV[4]
 local high, since, stored_until = unpack(redis.call('HMGET', KEYS[1], 'high', 'since', 'until'))
 local until_ms = now_ms() + pause_ms

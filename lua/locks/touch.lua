@@ -2,15 +2,18 @@
 -- script whose keys all exist on one node, which rules out the other scripts. This one never reclaims a lock, leaves no
 -- tombstone and notifies nobody. On a server that may evict keys, the client follows it with touch-backup.lua.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua, but KEYS[1] only routes the call, and can be the lock itself
--- KEYS[2..]   the lock of each resource
--- ARGV[3..5]  the value; the new TTL in ms, which a release ignores; and `extend` or `release`
+-- KEYS[2..]   for each resource: lock
+-- ARGV[3..5]  value, ttl_ms, action
+--   `action` is `extend`, or `release`, which ignores the TTL
 -- Returns     `extended`, `lost` if the value doesn't hold all resources, `released count`, or `broken message`
 --- @include "part/head"
---- @include "part/held"
+--- @include "part/holds"
+--- @include "part/lengthen"
 
+local tagged, is_plain = read_head()
 local value, ttl_ms, is_release, own = ARGV[3], ARGV[4], ARGV[5] == 'release', {}
 for i = 2, #KEYS do
-  local is_held, broken = holds(KEYS[i], value)
+  local is_held, broken = holds(KEYS[i], value, is_plain)
   if broken then
     return tagged(broken)
   end
@@ -21,8 +24,8 @@ if not is_release and #own < #KEYS - 1 then
 end
 for _, lock in ipairs(own) do
   if not is_release then
-    lengthen(lock, value, ttl_ms, is_shared(lock))
-  elseif is_shared(lock) then
+    lengthen(lock, value, ttl_ms, read_locks.exists(lock, is_plain))
+  elseif read_locks.exists(lock, is_plain) then
     redis.call('ZREM', lock, value)
   else
     redis.call('DEL', lock)

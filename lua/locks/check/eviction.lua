@@ -1,5 +1,7 @@
 -- Decides whether the record keeps a backup copy of each lock (part/backup.lua).
 --- @include "../part/backup-field"
+--- @include "record"
+--- @include "server"
 
 -- Returns an empty string if the server doesn't say.
 local function eviction_policy(server)

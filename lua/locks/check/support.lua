@@ -1,5 +1,7 @@
 -- Refuses a server on which locks can't be safe, with an error that names the cause (spec: unsupported). The client doesn't
 -- retry a call that fails with UNSUPPORTED.
+--- @include "eviction"
+--- @include "traits"
 
 -- An ACL that denies TIME is left to the first call of that command, whose error the client explains.
 local function find_missing_clock()

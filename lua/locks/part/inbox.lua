@@ -4,7 +4,7 @@
 --   *reservation     it gathers several resources (wait.lua), and listens on their locks' own channels
 --- @include "channel"
 
-local function is_gathering(waiter) -- tidelock: ignore unused-local
+local function is_gathering(waiter)
   return string.sub(waiter, 1, 1) == '*'
 end
 
@@ -13,6 +13,6 @@ local function is_permit(waiter)
 end
 
 -- Returns the channel on which a waiter is told of its turn. A semaphore's waiter has one for all permits.
-local function inbox_of(lock, queue, waiter) -- tidelock: ignore unused-local
-  return (is_permit(waiter) and queue or channel_of(lock, queue)) .. ':to:' .. waiter
+local function inbox_of(lock, queue, waiter, is_plain)
+  return (is_permit(waiter) and queue or channel_of(lock, queue, is_plain)) .. ':to:' .. waiter
 end

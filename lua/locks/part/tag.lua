@@ -1,7 +1,10 @@
--- The last argument of every call is its tag, a number that the reply must repeat (message/reply-tag.ts). A string reply
--- begins with the tag, and an integer reply is added to it. The scripts' headers describe their calls without the tag.
-local tag = table.remove(ARGV)
+-- The last argument of every call is its tag, a number that the result must repeat (message/reply-tag.ts). The scripts' headers
+-- describe their calls without it.
 
-local function tagged(text)
-  return tag .. ' ' .. text
+-- Removes the tag from ARGV, and returns the function that adds it to a result: before a string, or to an integer.
+local function take_tag()
+  local tag = table.remove(ARGV)
+  return function(result)
+    return type(result) == 'number' and tag + result or tag .. ' ' .. result
+  end
 end

@@ -1,7 +1,8 @@
 /** Checks a server as its first client after a restart or failover would, so that `resume-locks` has a grace period to end. */
+
 import { RealWorld } from '../../base/world.ts';
 import { FAILOVER_OVERLAP_MS, RestartCheck } from '../../locks/redlock/core/restart-check.ts';
-import { layoutArgsOf } from '../../locks/redlock/message/head.ts';
+import { createHeadLookup } from '../../locks/redlock/message/head.ts';
 import { ReplyTags } from '../../locks/redlock/message/reply-tag.ts';
 import { loadScripts } from '../../locks/redlock/script/scripts.ts';
 import { DEFAULT_GRACE_MS } from './pause-record.ts';
@@ -15,18 +16,24 @@ export async function noticeLosses(server: LockServer, records: readonly string[
   const world = new RealWorld();
   // A check stores its own grace period, which must stay that of the application.
   const graceMs = Number((await server.call(['HGET', first, 'grace'])) ?? DEFAULT_GRACE_MS);
+  const layout = { naming: 'prefixed' } as const;
+  const restartPolicy = {
+    mode: 'record',
+    graceMs,
+    overlapMs: FAILOVER_OVERLAP_MS,
+    isOnlyInstance: true,
+    quarantinesNewServers: false,
+    hasShortcuts: false,
+  } as const;
   const check = new RestartCheck(server.instance, {
     scripts: loadScripts(),
     tags: new ReplyTags(world.randomName(CLIENT_ID_BYTES)),
-    layoutArgs: layoutArgsOf({ naming: 'prefixed' }),
-    restartPolicy: {
-      mode: 'record',
-      graceMs,
-      overlapMs: FAILOVER_OVERLAP_MS,
-      isOnlyInstance: true,
-      quarantinesNewServers: false,
-      hasShortcuts: false,
-    },
+    layout,
+    heads: createHeadLookup(
+      { layout, restartPolicy, counterIdleMs: 0, tombstoneMs: 0, diskTimeoutMs: undefined },
+      'PUBLISH',
+    ),
+    restartPolicy,
     setup: '',
     world,
     signal: new AbortController().signal,

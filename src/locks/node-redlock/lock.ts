@@ -8,7 +8,6 @@ import {
   ExecutionError,
   type ExecutionResult,
   type ExecutionStats,
-  type LockError,
   toLockError,
 } from './error.ts';
 import type { FullSettings, Settings } from './settings.ts';

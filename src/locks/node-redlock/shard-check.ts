@@ -9,9 +9,8 @@
 
 import { LockUnavailable } from '../redlock/error.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
-import { lockKeyOnlyExtendRequest } from '../redlock/message/request.ts';
-import type { QuorumContext } from '../redlock/voting/quorum-context.ts';
-import { RoundRunner } from '../redlock/voting/round-runner.ts';
+import { lockKeyOnlyExtendRequest } from '../redlock/script/touch.ts';
+import { type RoundCollaborators, RoundRunner } from '../redlock/voting/round-runner.ts';
 import { ExecutionError } from './error.ts';
 
 /** Up to this many names are verified one by one, so that a short-lived process sends few commands. */
@@ -23,12 +22,12 @@ const SHARDED_PROXY_MESSAGE =
   "each other's locks. If no process uses that package, set allowShardingProxy: true.";
 
 export class ShardCheck {
-  readonly #context: QuorumContext;
+  readonly #context: RoundCollaborators;
   readonly #verifiedNames = new Set<string>();
   /** While `probing`, one caller tries the random keys. If that fails, the check returns to `verifying-names`. */
   #phase: 'verifying-names' | 'probing' | 'passed' = 'verifying-names';
 
-  constructor(context: QuorumContext) {
+  constructor(context: RoundCollaborators) {
     this.#context = context;
   }
 

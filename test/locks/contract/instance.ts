@@ -1,9 +1,9 @@
 /** The contract tests for `Instance`. Each adapter runs them against every kind of server that it supports. */
+
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
-import { parseVote } from '../../../src/locks/redlock/core/vote.ts';
-import { parseAnswers } from '../../../src/locks/redlock/message/answer.ts';
 import { createScript, loadScripts } from '../../../src/locks/redlock/script/scripts.ts';
+import { wordsOf } from '../../support/redlock/answers.ts';
 import { TAG, untag } from '../../support/redlock/reply-tag.ts';
 
 export interface InstanceFixture {
@@ -78,8 +78,8 @@ export function instanceContract(
     });
 
     it('runs the acquire and release scripts', async () => {
-      expect(parseVote(parseAnswers(await acquire(), [5])?.[0])).toMatchObject({ kind: 'granted' });
-      expect(parseAnswers(await release(), [1])).toEqual([['released', '1']]);
+      expect(wordsOf(await acquire(), [['granted', '5']])).toEqual([['granted', expect.any(String)]]);
+      expect(wordsOf(await release(), [[]])).toEqual([['released', '1']]);
     });
 
     it("rejects with the server's error message", async () => {

@@ -35,7 +35,7 @@ it.each([
   ],
   [
     'a script that raises a counter without raising `high`',
-    { scripts: editScripts(['raise_high(token + 1)', '']) },
+    { scripts: editScripts(['counters.raise_high(record, token + 1)', '']) },
     'wait.lua raises a counter above high',
   ],
 ])('%s breaks an invariant in the first run', async (_, without, text) => {

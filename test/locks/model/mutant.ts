@@ -103,10 +103,10 @@ const PAUSED_HOLDER = { setup: [...WARM, 'c1 tries to acquire', 'c1 is paused'] 
 
 const EVICTION_MUTANTS: readonly (readonly [name: string, ScenarioName, Edit])[] = [
   ['no restore before a grant', 'eviction, one server', ['backups.restore(3, #KEYS, 3)', '', 'acquire']],
-  ['no restore for a waiter', 'eviction, hand-over', ['backups.restore(first, last, 3)', '', 'wait']],
-  ['no backup of an extension', 'eviction, one server', ['backups.note(KEYS[i])', '', 'extend']],
-  ['no backup of a hand-over', 'eviction, hand-over', ['backups.note(lock)', '', 'release']],
-  ['no backup of a reader', 'eviction, readers', ['backups.note(lock)', '', 'share']],
+  ['no restore for a waiter', 'eviction, hand-over', ['record.backups.restore(first, last, 3)', '', 'wait']],
+  ['no backup of an extension', 'eviction, one server', ['record.backups.note(KEYS[i])', '', 'extend']],
+  ['no backup of a hand-over', 'eviction, hand-over', ['record.backups.note(lock)', '', 'release']],
+  ['no backup of a reader', 'eviction, readers', ['record.backups.note(lock)', '', 'share']],
   [
     'no backup of an extension on a cluster',
     'eviction, renewals on a cluster',
@@ -198,7 +198,7 @@ export const AUDITED_MUTANTS: readonly AuditedMutant[] = [
   ),
   {
     name: 'no backup of an adoption',
-    subject: { scripts: editScripts([/backups.note\(lock, stored, .*/, '', 'adopt']) },
+    subject: { scripts: editScripts([/record.backups.note\(lock, stored, .*/, '', 'adopt']) },
     scenario: scenarioOf('eviction, tickets', 'small'),
     breaks: 'holders keep their locks',
   },

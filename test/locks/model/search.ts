@@ -249,6 +249,7 @@ export function start(
   const { servers, isCluster, clocksMs, limit } = deployment;
   const limits = limit && {
     limits: {
+      sampledPermits: limit,
       rounds: limit,
       idlePollers: limit,
       confirmations: limit,

@@ -105,7 +105,9 @@ it.each(['manualClock', 'manual'])(
   'tryAcquire settles after a split vote, with the clock %s',
   async (kind) => {
     const time = manualClock();
-    const engines = [1, 2, 3].map((seed) => new Engine({ clock: kind === 'manual' ? 'manual' : time, seed }));
+    const engines = [1, 2, 3].map(
+      (seed) => new Engine(kind === 'manual' ? { clock: 'manual', seed } : { clock: time }),
+    );
     await new Redlock(engines, { spareAfterMs: 0 }).acquire('order');
     for (const index of [0, 1, 2]) {
       const value = String(engines[index]!.call('GETDEL', 'lock:{order}'));

@@ -6,7 +6,7 @@ export const TAG = 500_000_000_000_000;
 
 /** The scripts of redlock 5, and of tidelock before 0.11, have no tag. */
 export function takesTag({ source }: Pick<Script, 'source'>): boolean {
-  return source.includes('local function tagged(');
+  return /local function (take_tag|tagged)\(/.test(source);
 }
 
 /** Specifies how a script tags its reply to a call with these arguments. */

@@ -2,8 +2,7 @@
 
 import { LockLost, type Verdict } from '../error.ts';
 import { abandonedCallbacks } from '../hold/abandoned-callbacks.ts';
-import type { ExtendOptions } from '../hold/extend-options.ts';
-import { extendLock } from '../hold/extension.ts';
+import { type ExtendOptions, extendLock } from '../hold/extension.ts';
 import type { HeldLock } from '../hold/held-lock.ts';
 import { LOCK_VIEW, type LockView, viewHeldLock } from '../hold/lock-view.ts';
 import type { NestedTurn } from '../hold/nested-turns.ts';

@@ -7,7 +7,7 @@ import { isPlainObject } from '../../../base/input/value-kind.ts';
 import { warnOfIgnoredInput } from '../../../base/input/warning.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { FaultBudget } from '../core/quorum.ts';
-import type { ExtendOptions } from '../hold/extend-options.ts';
+import type { ExtendOptions } from '../hold/extension.ts';
 import {
   type Backoff,
   DEFAULT_OPTION_NAMES,

@@ -1,6 +1,6 @@
 /**
- * Acquires a lock that needs more than one round, or that isn't a plain mutex. An uncontended mutex usually takes the
- * fast path (fast-path.ts) instead. The steps are the same for every kind of lock, and kind/ has what differs:
+ * Acquires a lock that needs more than one round, or that isn't a plain mutex. An uncontended mutex usually only takes
+ * the first round in lock-calls.ts, the *fast path*. The steps are the same for every kind of lock, and kind/ has what differs:
  *
  * 1. Wait for the caller's turn.
  * 2. Ask the instances in a round. If some have lost data, help them recover and ask again.

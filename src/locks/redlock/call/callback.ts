@@ -1,65 +1,14 @@
-/** Runs a callback while its lock is renewed. */
+/** Runs a user's callback under a lock, and reports a loss of the lock together with the callback's own error. */
 import { isError } from '../../../base/error.ts';
 import type { Timer } from '../../../base/world.ts';
 import type { Lock } from '../api/lock.ts';
-import { LockLost } from '../error.ts';
 import { walkCauseChain } from '../failure/cause-chain.ts';
-import { extendLock } from '../hold/extension.ts';
-import type { HeldLock } from '../hold/held-lock.ts';
 import { nestedScopes } from '../hold/nested-turns.ts';
 import { lockScopes } from '../hold/scope.ts';
 import { LOCK_LOSS_GRACE_MS } from '../hold/supervisor.ts';
 
 /** A function that runs while you hold a lock. Watch `lock.signal` to stop if the lock is lost. */
 export type LockCallback<T> = (lock: Lock) => Promise<T> | T;
-
-/** A lock is renewed when this fraction of its remaining time has passed, which leaves time for several retries. */
-const EXTEND_AFTER_FRACTION = 0.5;
-/**
- * It is renewed earlier if that leaves this much time, as with the default TTL. The reserve covers a restart of 4 s and
- * the longest back-off of node-redis, 2.2 s.
- */
-const RESTART_RESERVE_MS = 6_500;
-/** A shorter lock does without the reserve, instead of being renewed before this fraction has passed. */
-const MIN_EXTEND_AFTER_FRACTION = 0.25;
-const MIN_RENEWAL_DELAY_MS = 5;
-
-/** Renews a lock until it is lost or the returned function is called. */
-export function startRenewal(held: HeldLock): () => void {
-  const { world } = held.context.settings;
-  let stopping: AbortController | undefined;
-  let timer: Timer | undefined;
-  let isStopped = false;
-  const scheduleIn = (delayMs: number) => {
-    if (!isStopped && held.checkHeld() && held.mayExtend)
-      timer = world.setTimer(() => void extend(), delayMs);
-  };
-  const extend = async () => {
-    stopping ??= new AbortController();
-    try {
-      await extendLock(held, { signal: stopping.signal });
-    } catch (error) {
-      // Stop renewing if the lock is lost; `lock.signal` already reports that. After any other error, try again within
-      // the lock's remaining time.
-      if (error instanceof LockLost) return;
-    }
-    scheduleIn(renewalDelayMs(held.checkDeadline()));
-  };
-  const firstAtMs = world.monotonicMs() + renewalDelayMs(held.checkDeadline());
-  // Most locks are released within milliseconds, and never need the timer.
-  held.upkeep.callBefore(firstAtMs, () => scheduleIn(firstAtMs - world.monotonicMs()));
-  return () => {
-    isStopped = true;
-    timer?.cancel();
-    stopping?.abort();
-  };
-}
-
-function renewalDelayMs(remainingMs: number): number {
-  const usualMs = Math.max(remainingMs * EXTEND_AFTER_FRACTION, MIN_RENEWAL_DELAY_MS);
-  const earlyMs = remainingMs - RESTART_RESERVE_MS;
-  return earlyMs >= remainingMs * MIN_EXTEND_AFTER_FRACTION ? Math.min(usualMs, earlyMs) : usualMs;
-}
 
 /**
  * Runs a callback while a lock is held. A callback that doesn't stop soon after the lock is lost is not waited for.

@@ -1,22 +1,35 @@
-/** Admits the calls that ask for a lock, and sends each down the fast path (fast-path.ts) or the general one (acquisition.ts). */
+/**
+ * A lock call from start to finish, in the order of this file: `using` acquires the lock, runs the callback while the lock is
+ * renewed, and releases it. An uncontended mutex takes one round of acquire.lua, and one call of unlock.lua.
+ *
+ * That first round uses no LockKind and no promise of its own, because before V8 has warmed up, each promise costs as much as a
+ * network message. Every other call, and a mutex whose first round is lost, continues in acquisition.ts.
+ */
+
 import { RealWorld } from '../../../base/world.ts';
 import type { Lock } from '../api/lock.ts';
+import type { Release } from '../hold/release.ts';
+import { startRenewal } from '../hold/renewal.ts';
+import { type LockOptions, replyTimeoutMs } from '../option.ts';
 import { isSimulation } from '../scheduling/async-context.ts';
+import { acquireRequest } from '../script/acquire.ts';
 import type { RunningWork } from '../shutdown/running-work.ts';
 import type { Shutdown } from '../shutdown/shutdown.ts';
 import { traceAcquisition } from '../telemetry/acquisition-span.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
-import type { RoundRunner } from '../voting/round-runner.ts';
+import { type RoundCollaborators, RoundRunner } from '../voting/round-runner.ts';
 import { Caller, type SharedServices } from '../wait/caller.ts';
-import type { Turn } from '../wait/local-queue.ts';
+import { NO_TURN, type Turn } from '../wait/local-queue.ts';
+import { inboxChannelOf } from '../wait/queue-entry.ts';
 import { acquire } from './acquisition.ts';
-import { createFirstRound, takeTurnIfUncontended } from './fast-path.ts';
+import { addCause, type LockCallback, runWhileHeld, withLockScope } from './callback.ts';
 import { LockRegistry } from './lock-registry.ts';
-import { LockKinds, type LockRequest } from './lock-request.ts';
+import { isPlainMutex, LockKinds, type LockRequest, parseRequest } from './lock-request.ts';
 import { ReentrantLocks } from './reentrant.ts';
 
-export class LockAcquirer {
-  readonly context: QuorumContext;
+export class LockCalls {
+  readonly context: RoundCollaborators &
+    Pick<QuorumContext, 'instanceSelector' | 'cancellations' | 'values' | 'hasCluster'>;
   readonly registry: LockRegistry;
   readonly reentrantLocks = new ReentrantLocks();
   readonly #services: SharedServices;
@@ -32,12 +45,25 @@ export class LockAcquirer {
     this.#shutdown = shutdown;
   }
 
-  acquireValidated(request: LockRequest): Promise<Lock> {
-    return new Promise((resolve) => this.acquire(request, resolve));
+  async using<T>(
+    resources: string | readonly string[],
+    options: LockOptions,
+    callback: LockCallback<T>,
+  ): Promise<T> {
+    return await this.runWithLock(await this.acquire(resources, options), options, withLockScope(callback));
   }
 
-  /** Acquires a lock. In a burst, the call first waits for the rounds that are ahead of it. */
-  acquire(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
+  /** @throws LockUnavailable if the lock isn't acquired in time */
+  acquire(resources: string | readonly string[], options: LockOptions): Promise<Lock> {
+    return new Promise((resolve) => this.#admit(parseRequest(this.context, resources, options), resolve));
+  }
+
+  acquireValidated(request: LockRequest): Promise<Lock> {
+    return new Promise((resolve) => this.#admit(request, resolve));
+  }
+
+  /** Starts the call. In a burst, it first waits for the rounds that are ahead of it. */
+  #admit(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
     const { throttle, cancellations, settings } = this.context;
     this.#shutdown.assertAdmitted(request.resources);
     if (request.asyncContext.observedCall?.defer(this, request, resolve)) return;
@@ -64,6 +90,102 @@ export class LockAcquirer {
         throttle.leave();
         this.#work.removeAcquisition();
       });
+  }
+
+  #start(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
+    const turn = this.#takeTurnIfUncontended(request);
+    const { rounds, grants } = this.context.reporter;
+    // Listeners expect the caller's async context, which only the general path keeps.
+    if (turn === undefined || rounds.hasListeners || grants.hasListeners) {
+      const acquireOwn = () => this.runGeneralPath(request, turn && { turn });
+      resolve(this.reentrantLocks.reenter(request, acquireOwn) ?? acquireOwn());
+      return;
+    }
+    const round = this.#createFirstRound(request);
+    this.#work.addAcquisition();
+    round.start(() => {
+      if (round.isWon) {
+        // The Lock is held until the Deadline that the round's ballot gives it.
+        round.reportRound(request.resources, 1);
+        const channels = [request.keys[0]!.channel];
+        const acquisition = { turn, channels, attempts: 1, waitedMs: round.tookMs, wasUncontended: true };
+        resolve(this.registry.createLock(request, round, acquisition));
+        this.#work.removeAcquisition();
+      } else {
+        // Continue in a microtask, so that the requests that undo the round's partial grants are sent first.
+        resolve(Promise.resolve().then(() => this.runGeneralPath(request, { turn, lost: round })));
+        void Promise.resolve().then(() => this.#work.removeAcquisition());
+      }
+    });
+  }
+
+  /** Callers of one name take turns within a process, and let the waiters of other processes go first after a contended lock. */
+  #takeTurnIfUncontended(request: LockRequest): Turn | undefined {
+    const { releaseFeed, localQueue } = this.#services;
+    const { clientId } = this.context.values;
+    if (!isPlainMutex(request) || request.options.reentrant) return undefined;
+    if (request.options.waitMs === 0) return NO_TURN;
+    const keys = request.keys[0]!;
+    const wasContended =
+      releaseFeed.isActive &&
+      (releaseFeed.isOpen(inboxChannelOf(keys, clientId)) ||
+        releaseFeed.remainingYieldMs([keys.channel]) > 0);
+    return wasContended ? undefined : localQueue.tryTakeTurn(request.resources);
+  }
+
+  #createFirstRound({ keys, options, calledAtMs }: LockRequest): RoundRunner {
+    const { ttlMs, minValidityMs, signal, label, waitMs, awaitsSlowReplies } = options;
+    const { tokenHints, cancellations, instanceSelector, settings } = this.context;
+    const leftMs = calledAtMs === undefined ? waitMs : calledAtMs + waitMs - settings.world.monotonicMs();
+    // No attempt of any client has had this value, so only this call can release or extend the lock.
+    const claim = { resources: keys, value: this.context.values.next(label) };
+    return new RoundRunner(this.context, {
+      request: acquireRequest(claim, ttlMs, tokenHints.next()),
+      minValidityMs,
+      cancellation: signal === undefined ? undefined : cancellations.forSignal(signal),
+      // A majority. The other servers are only asked if these don't all grant the lock at once.
+      instancesToAsk: instanceSelector.selectFor(keys[0]!.lock),
+      maxReplyWaitMs: replyTimeoutMs(settings, awaitsSlowReplies ? undefined : leftMs),
+    });
+  }
+
+  /** Runs a callback under a lock, renews the lock meanwhile, and releases it afterwards. */
+  async runWithLock<T>(lock: Lock, options: LockOptions, callback: (lock: Lock) => Promise<T>): Promise<T> {
+    const { renew } = this.context.settings;
+    const { held } = lock;
+    if (options.reentrant === true && !lock.isNested) this.reentrantLocks.add(lock, options);
+    const link = this.#work.addCallback(held);
+    // A lock that was acquired with `renew` already renews itself.
+    const isRenewed = (options.renew ?? renew) && !lock.isNested;
+    const stopRenewal = isRenewed ? undefined : startRenewal(held);
+    let outcome: { readonly result: T } | { readonly error: unknown };
+    try {
+      // This rejects with LockLost unless the lock is still within its deadline when the callback has finished.
+      outcome = { result: await runWhileHeld(lock, () => (link.value.result = callback(lock))) };
+    } catch (error) {
+      outcome = { error };
+    }
+    stopRenewal?.();
+    const isUnconfirmed = held.state === 'held' && held.trustedMs < 1;
+    let release: Release | undefined;
+    try {
+      // The release ends the deadline, and then sends `unlockRequest`, or `releaseRequest` unless the lock is uncontended and new.
+      // Work may still be running under an abandoned lock, even after its callback: a nested `using` stops waiting for its own.
+      if (held.state !== 'abandoned') release = await (lock.isNested ? lock : held).release();
+    } finally {
+      this.#work.removeCallback(link);
+    }
+    // The race explorer conceals a loss through `wasHeld`.
+    const takeover =
+      release?.wasHeld === false
+        ? (held.takeover ?? (isUnconfirmed ? held.lossRecord?.loss : undefined))
+        : undefined;
+    if ('error' in outcome) {
+      if (takeover !== undefined) addCause(outcome.error, takeover);
+      throw outcome.error;
+    }
+    if (takeover !== undefined) throw takeover;
+    return outcome.result;
   }
 
   /** A simulation isn't restored from a snapshot, and its replays depend on each random number. */
@@ -101,31 +223,5 @@ export class LockAcquirer {
     };
     const { reporter } = this.context;
     return reporter.hasSpans ? traceAcquisition(reporter, { resources, isTry, caller }, run) : run();
-  }
-
-  #start(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
-    const turn = takeTurnIfUncontended(this.#services, request);
-    const { rounds, grants } = this.context.reporter;
-    // Listeners expect the caller's async context, which only the general path keeps.
-    if (turn === undefined || rounds.hasListeners || grants.hasListeners) {
-      const acquireOwn = () => this.runGeneralPath(request, turn && { turn });
-      resolve(this.reentrantLocks.reenter(request, acquireOwn) ?? acquireOwn());
-      return;
-    }
-    const round = createFirstRound(this.context, request);
-    this.#work.addAcquisition();
-    round.start(() => {
-      if (round.isWon) {
-        round.reportRound(request.resources, 1);
-        const channels = [request.keys[0]!.channel];
-        const acquisition = { turn, channels, attempts: 1, waitedMs: round.tookMs, wasUncontended: true };
-        resolve(this.registry.createLock(request, round, acquisition));
-        this.#work.removeAcquisition();
-      } else {
-        // Continue in a microtask, so that the requests that undo the round's partial grants are sent first.
-        resolve(Promise.resolve().then(() => this.runGeneralPath(request, { turn, lost: round })));
-        void Promise.resolve().then(() => this.#work.removeAcquisition());
-      }
-    });
   }
 }

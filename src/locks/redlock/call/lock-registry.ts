@@ -4,11 +4,11 @@ import { Lock } from '../api/lock.ts';
 import type { LossReason } from '../error.ts';
 import { HeldLock, type HeldLockOwner, type HeldLockParams } from '../hold/held-lock.ts';
 import { LockWatcher } from '../hold/lock-watcher.ts';
+import { startRenewal } from '../hold/renewal.ts';
 import type { RunningWork } from '../shutdown/running-work.ts';
 import type { Shutdown } from '../shutdown/shutdown.ts';
 import type { Grant } from '../voting/grant.ts';
 import type { SharedServices } from '../wait/caller.ts';
-import { startRenewal } from './callback.ts';
 import type { LockRequest } from './lock-request.ts';
 
 /** How a call got its grant. */

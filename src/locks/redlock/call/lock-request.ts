@@ -33,7 +33,7 @@ export interface LockRequest extends CallerParams {
 
 /** @throws RangeError, TypeError for invalid arguments; the signal's reason if it has aborted */
 export function parseRequest(
-  { settings, cancellations, hasCluster }: QuorumContext,
+  { settings, cancellations, hasCluster }: Pick<QuorumContext, 'settings' | 'hasCluster' | 'cancellations'>,
   given: string | readonly string[],
   options: LockOptions,
 ): LockRequest {

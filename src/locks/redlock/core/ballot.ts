@@ -5,8 +5,10 @@
  * The reducer in round.ts defines the result. In most rounds a quorum grants the same fencing token, which `EqualGrants` counts
  * faster: with 64 locks at once, using only the reducer took 5 to 9% more CPU time. A ballot has one of the two at a time.
  */
+
 import type { World } from '../../../base/world.ts';
 import type { Claim, LeaseRequest } from '../message/request.ts';
+import type { HandOver } from '../script/wait.ts';
 import { isQuorum, type Quorum } from './quorum.ts';
 import {
   askedInstances,
@@ -27,7 +29,7 @@ import {
   MIN_VALIDITY_MS,
   readClocks,
 } from './validity.ts';
-import type { HandOver, Vote } from './vote.ts';
+import type { Vote } from './vote.ts';
 
 /** The safety measures of a round. Tests turn them off one by one to show that each is needed. */
 export interface RoundSafeguards {

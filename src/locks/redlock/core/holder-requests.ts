@@ -2,23 +2,21 @@
  * Builds the requests of a lock that has been won. They carry its token and its remaining time, and the request that
  * releases it ends its deadline first.
  */
+
 import { isSlotMigrationError } from '../../../client/classify-error.ts';
-import { hasKeyword } from '../message/answer.ts';
-import {
-  type AnsweringServer,
-  copyLockRequest,
-  type Extension,
-  extendRequest,
-  type LeaseRequest,
-  lockKeyOnlyExtendRequest,
-  type Request,
-  releaseRequest,
-  touchBackupRequest,
-  uncontendedReleaseRequest,
-} from '../message/request.ts';
+import type { Failure } from '../message/answer.ts';
+import type { ReleaseReply } from '../message/release-reply.ts';
+import type { AnsweringServer, LeaseRequest, Request } from '../message/request.ts';
+import type { GrantReply } from '../script/acquire.ts';
+import { type ExtendReply, type Extension, extendRequest, parseExtended } from '../script/extend.ts';
+import { joinRequest } from '../script/join.ts';
+import { releaseRequest } from '../script/release.ts';
+import { shareRequest } from '../script/share.ts';
+import { lockKeyOnlyExtendRequest } from '../script/touch.ts';
+import { touchBackup } from '../script/touch-backup.ts';
+import { unlockRequest } from '../script/unlock.ts';
 import type { Ballot, BallotRules } from './ballot.ts';
 import { Deadline } from './deadline.ts';
-import { graceEndIn, parseContest } from './vote.ts';
 
 export class Holder {
   readonly deadline: Deadline;
@@ -38,15 +36,15 @@ export class Holder {
    * Extends the lock. On a cluster it first names only the lock's own keys, which works while their hash slot
    * migrates, but can't reclaim them. Their backups are extended in a second call.
    */
-  extension(ttlMs: number, hasCluster: boolean): LeaseRequest {
+  extension(ttlMs: number, hasCluster: boolean): LeaseRequest<ExtendReply> {
     const { claim } = this.deadline;
     const reclaiming = this.#reclaiming({ ttlMs, token: this.token, action: 'extend' });
     if (!hasCluster) return { ...reclaiming, claim, ttlMs, isAcquisition: false };
     const reclaimIfLost = ifLost(reclaiming);
-    const fallback = (answer: unknown, server: AnsweringServer) => {
-      if (!hasKeyword(answer, 'extended') || !server.mayEvict) return reclaimIfLost(answer);
-      const backup = touchBackupRequest(claim, { action: 'extend', amount: ttlMs }, server);
-      return { ...backup, fallback: reclaimIfLost };
+    const fallback = (reply: ExtendReply | Failure, server: AnsweringServer) => {
+      if (reply.kind !== 'extended' || !server.mayEvict) return reclaimIfLost(reply);
+      const backup = touchBackup(claim, { action: 'extend', amount: ttlMs }, server);
+      return { ...backup, parse: parseExtended, fallback: reclaimIfLost };
     };
     return { ...lockKeyOnlyExtendRequest(claim, ttlMs), fallback };
   }
@@ -55,12 +53,13 @@ export class Holder {
    * Asks whether a server still has the lock, and reclaims it during a grace period. Undefined once it has expired.
    * @param onRecordSkipped called if the hash slot is migrating, so that only the lock's own keys can be checked
    */
-  confirmation(onRecordSkipped?: () => void): Request | undefined {
+  confirmation(onRecordSkipped?: () => void): Request<ExtendReply> | undefined {
     const { claim, keyTtlMs: ttlMs, remainingMs } = this.deadline;
     if (remainingMs === 0) return undefined;
     const reclaiming = this.#reclaiming({ ttlMs, token: this.token, action: 'assert' });
-    const fallback = (answer: unknown, server: AnsweringServer) => {
-      if (!isSlotMigrationError(answer)) return reclaiming.fallback?.(answer, server);
+    const fallback = (reply: ExtendReply | Failure, server: AnsweringServer) => {
+      if (reply.kind !== 'down' || !isSlotMigrationError(reply.cause))
+        return reclaiming.fallback?.(reply, server);
       onRecordSkipped?.();
       // An extension never shortens a lock, so this one changes nothing. Only the record can say that an absent lock is lost.
       return { ...lockKeyOnlyExtendRequest(claim, 1), fallback: ifLost(reclaiming) };
@@ -69,18 +68,18 @@ export class Holder {
   }
 
   /** Copies the lock to a server that doesn't have it. Undefined once it has expired. */
-  copy(): Request | undefined {
+  copy(): Request<GrantReply> | undefined {
     const { claim, keyTtlMs, remainingMs } = this.deadline;
-    return remainingMs > 0 ? copyLockRequest(claim, keyTtlMs, this.token) : undefined;
+    if (remainingMs === 0) return undefined;
+    if (claim.mode === 'shared') return shareRequest(claim, keyTtlMs, this.token, 'copy');
+    return joinRequest(claim, keyTtlMs, this.token);
   }
 
   /** @param isUncontended whether this is a mutex on one resource for which no other request is in flight */
-  release(isUncontended: boolean): Request {
+  release(isUncontended: boolean): Request<ReleaseReply> {
     const { claim, lease } = this.deadline;
     this.deadline.expire();
-    return isUncontended
-      ? uncontendedReleaseRequest(claim, lease.ttlMs)
-      : releaseRequest(claim, 'waiters', lease.ttlMs);
+    return isUncontended ? unlockRequest(claim, lease.ttlMs) : releaseRequest(claim, 'waiters', lease.ttlMs);
   }
 
   /**
@@ -94,12 +93,11 @@ export class Holder {
    * has failed, and the holder must be told. The exceptions are a failback, a move to another server, and a restart of
    * a server without an identity, which scripts can't see before the check.
    */
-  #reclaiming(extension: Extension): Request {
-    const fallback = (answer: unknown) => {
-      if (graceEndIn(answer) === undefined || !this.#checkTrust()) return undefined;
-      const contest = parseContest(answer);
-      if (contest === undefined || this.deadline.remainingMs === 0) return undefined;
-      const { untilMs: insistsOn, why } = contest;
+  #reclaiming(extension: Extension): Request<ExtendReply> {
+    const fallback = (reply: ExtendReply | Failure) => {
+      if (reply.kind === 'down' || reply.graceEnd === undefined || !this.#checkTrust()) return undefined;
+      if (reply.kind !== 'contested' || this.deadline.remainingMs === 0) return undefined;
+      const { graceEnd: insistsOn, why } = reply;
       const mayBeUnchecked = why === 'failback' || why === 'replaced' || why === 'reconnected';
       const mayInsist = insistsOn !== extension.insistsOn && (!this.#isOnlyInstance || mayBeUnchecked);
       return mayInsist ? this.#reclaiming({ ...extension, insistsOn }) : undefined;
@@ -109,6 +107,6 @@ export class Holder {
 }
 
 /** Returns a fallback that sends `request` if the server no longer has the lock. */
-function ifLost(request: Request): (answer: unknown) => Request | undefined {
-  return (answer) => (hasKeyword(answer, 'lost') ? request : undefined);
+function ifLost(request: Request<ExtendReply>) {
+  return ({ kind }: ExtendReply | Failure) => (kind === 'lost' ? request : undefined);
 }

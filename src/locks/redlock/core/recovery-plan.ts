@@ -22,27 +22,17 @@
  *   finished waiting, they continue from the largest of their counters and the token clock. Tokens then only increase
  *   if the clock isn't behind (see token-clock.ts).
  */
-import { isError } from '../../../base/error.ts';
-import { textOf } from '../../../client/normalise-reply.ts';
-import { findField, findNumber } from '../message/answer.ts';
+
+import type { Failure } from '../message/answer.ts';
+import type { Admission } from '../script/admit.ts';
+import type { InspectReply } from '../script/inspect.ts';
 import { isQuorum, type Quorum, recoveryReadCountOf } from './quorum.ts';
 import { tokenFromClock } from './token-clock.ts';
 
-/** The state of an instance's record. */
-export type RecordState =
-  | { readonly kind: 'voting'; readonly high: number; readonly bootstrapMarkers: readonly string[] }
-  | { readonly kind: 'amnesiac'; readonly nowMs: number; readonly marker: string }
-  | { readonly kind: 'quarantined'; readonly remainingMs: number; readonly high: number }
-  | { readonly kind: 'unrecovered'; readonly untilMs: number; readonly high: number }
-  /** The instance didn't reply, or replied with `error`. */
-  | { readonly kind: 'silent'; readonly error?: string };
+/** The state of an instance's record. It is `silent` if the instance didn't reply, or replied with `error`. */
+export type RecordState = InspectReply | { readonly kind: 'silent'; readonly error?: string };
 
-/** A state change to apply to one instance's record (see admit.lua). */
-export type RecoveryStep = { readonly instance: number } & (
-  | { readonly step: 'bootstrap'; readonly initialCounter: number; readonly markers: readonly string[] }
-  | { readonly step: 'quarantine'; readonly durationMs: number }
-  | { readonly step: 'recover'; readonly initialCounter: number; readonly untilMs: number }
-);
+export type RecoveryStep = Admission & { readonly instance: number };
 
 /** The inputs of `planRecovery`, other than the current states. */
 export interface RecoveryInputs {
@@ -146,30 +136,8 @@ function highestRecoveredToken(states: readonly RecordState[], view: RecoveryInp
   return isEnough ? Math.max(...states.map((state) => ('high' in state ? state.high : 0))) : undefined;
 }
 
-/** The arguments of admit.lua for a step. */
-export function admitArgsOf(step: RecoveryStep): readonly string[] {
-  switch (step.step) {
-    case 'bootstrap':
-      return [step.step, String(step.initialCounter), step.markers.join(' ')];
-    case 'quarantine':
-      return [step.step, '0', String(step.durationMs)];
-    case 'recover':
-      return [step.step, String(step.initialCounter), String(step.untilMs)];
-  }
-}
-
-/** Parses an answer of inspect.lua. */
-export function parseRecordState(answer: unknown): RecordState {
-  if (isError(answer)) return { kind: 'silent', error: answer.message };
-  if (!Array.isArray(answer)) return { kind: 'silent' };
-  const high = findNumber(answer, 'high');
-  const [untilMs, nowMs] = [findNumber(answer, 'until_ms'), findNumber(answer, 'now_ms')];
-  const kind = textOf(answer[0]);
-  if (kind === 'voting' && Number.isFinite(high))
-    return { kind, high, bootstrapMarkers: findField(answer, 'marks')?.split(',') ?? [] };
-  if (kind === 'amnesiac' && Number.isFinite(nowMs))
-    return { kind, nowMs, marker: findField(answer, 'mark') ?? '' };
-  if (kind === 'quarantined') return { kind, remainingMs: findNumber(answer, 'left_ms'), high };
-  if (kind === 'unrecovered' && Number.isFinite(untilMs + high)) return { kind, untilMs, high };
-  return { kind: 'silent' };
+/** @param reply undefined if the instance hasn't replied in time */
+export function toRecordState(reply: InspectReply | Failure | undefined): RecordState {
+  if (reply === undefined) return { kind: 'silent' };
+  return reply.kind === 'down' ? { kind: 'silent', error: reply.cause.message } : reply;
 }

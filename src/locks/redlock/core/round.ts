@@ -141,6 +141,10 @@ export function askedInstances(round: Round): readonly number[] {
   return indexesOf(round.instanceStates, ({ kind }) => kind !== 'spare');
 }
 
+export function hasSpares(round: Round): boolean {
+  return countInstancesInState(round, 'spare') > 0;
+}
+
 /** Whether the instance refused because someone else holds the lock, in which case it wrote nothing. */
 export function isHeldByOther(state: InstanceState): boolean {
   return state.kind === 'against' && state.vote.kind === 'held';
@@ -293,11 +297,11 @@ function isAwaitingVote(state: InstanceState): boolean {
   return state.kind === 'asked';
 }
 
-function isUndecided(round: Round): boolean {
+export function isUndecided(round: Round): boolean {
   return round.phase === 'voting' || round.phase === 'raising';
 }
 
-function hasGranted(state: InstanceState): boolean {
+export function hasGranted(state: InstanceState): boolean {
   return state.kind !== 'spare' && state.kind !== 'asked' && state.kind !== 'against';
 }
 

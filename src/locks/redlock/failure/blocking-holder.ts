@@ -1,5 +1,7 @@
 /** Reads who holds a lock from its value (message/lock-value.ts), for error messages and listings. */
+
 import { nameOf } from '../message/lock-value.ts';
+import type { Held } from '../script/acquire.ts';
 
 /** The holder that kept a call from getting its lock. See {@link LockUnavailable.holder}. */
 export interface BlockingHolder {
@@ -51,4 +53,13 @@ function decode(encoded: string): string {
   return encoded.replace(/(%[0-9a-f]{2})+/g, (bytes) =>
     Buffer.from(bytes.replaceAll('%', ''), 'hex').toString(),
   );
+}
+
+/** Returns the holder that the most servers have named, with the time that it has left `ageMs` after their replies. */
+export function findLikeliestHolder(refusals: readonly Held[], ageMs: number): BlockingHolder | undefined {
+  const named = refusals.filter(({ holder }) => holder !== undefined);
+  const countOf = ({ holder }: Held) => named.filter((each) => each.holder === holder).length;
+  const [first] = named.toSorted((a, b) => countOf(b) - countOf(a));
+  if (first?.holder === undefined) return undefined;
+  return parseHolder(first.holder, first.leftMs < 0 ? -1 : Math.max(0, first.leftMs - ageMs));
 }

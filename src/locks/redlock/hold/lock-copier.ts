@@ -1,7 +1,9 @@
 /** Copies a held lock to instances that don't have it, so that it survives the loss of one that granted it. */
+
 import type { Timer } from '../../../base/world.ts';
-import { parseVote } from '../core/vote.ts';
-import type { AnswerListener } from '../instance/request-batcher.ts';
+import { toVote } from '../core/vote.ts';
+import type { ReplyListener } from '../instance/request-batcher.ts';
+import type { GrantReply } from '../script/acquire.ts';
 import type { KeptLock } from './lock-state.ts';
 
 /** A copy that a contender's grant has blocked is sent again after this delay, which doubles up to the limit. */
@@ -21,8 +23,8 @@ export class LockCopier {
     const request = instances.length > 0 ? this.#lock.holder.copy() : undefined;
     if (request === undefined) return;
     const { batchers } = this.#lock.context;
-    const onAnswer: AnswerListener = (answer, index) => {
-      const vote = parseVote(answer);
+    const onAnswer: ReplyListener<GrantReply> = (reply, index) => {
+      const vote = toVote(reply);
       batchers[index]?.health.onVote(vote);
       if (vote.kind === 'held' && this.#lock.checkHeld()) this.#retry(index, retryMs);
     };

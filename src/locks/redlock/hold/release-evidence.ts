@@ -8,13 +8,16 @@
  * In a quorum, a release reaches the servers one after another. The caller that gets the lock through it can reclaim the lock on a
  * server in a grace period before the release arrives there. So a server proves nothing if it has reported one since the last renewal.
  */
+
 import type { Holder } from '../core/holder-requests.ts';
 import { isQuorum } from '../core/quorum.ts';
 import { readClocks, remainingMs } from '../core/validity.ts';
 import type { Verdict } from '../error.ts';
-import { parseMissingLock } from '../failure/release-verdict.ts';
+import type { MissingLock } from '../message/release-reply.ts';
 import type { Grant } from '../voting/grant.ts';
 import { countReconnects, type QuorumContext } from '../voting/quorum-context.ts';
+
+type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'batchers' | 'hasCluster'>;
 
 /** The lock that is being released. Each method is called at most once, possibly after the release has resolved. */
 export interface LossListener {
@@ -34,7 +37,7 @@ interface ReleaseFacts {
 }
 
 export class ReleaseEvidence {
-  readonly #context: QuorumContext;
+  readonly #context: Collaborators;
   readonly #lock: LossListener;
   readonly #facts: ReleaseFacts;
   /** The servers that lacked the lock while they could grant it. */
@@ -42,7 +45,7 @@ export class ReleaseEvidence {
   /** How many of those have granted it to a later holder. */
   #successorCount = 0;
 
-  constructor(context: QuorumContext, lock: LossListener, facts: ReleaseFacts) {
+  constructor(context: Collaborators, lock: LossListener, facts: ReleaseFacts) {
     this.#context = context;
     this.#lock = lock;
     this.#facts = facts;
@@ -54,8 +57,7 @@ export class ReleaseEvidence {
     return this.#verdicts.length > 0 && !this.#isQuorum(count) && this.#isQuorum(count + answerCount);
   }
 
-  add(answer: unknown, index: number): void {
-    const missing = parseMissingLock(answer);
+  add(missing: MissingLock | undefined, index: number): void {
     if (missing === undefined || !this.#isTrustworthy(index)) return;
     const { batchers, hasCluster } = this.#context;
     const { token, deadline } = this.#lock.holder;

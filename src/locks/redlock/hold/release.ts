@@ -2,20 +2,23 @@
  * Releases a lock on every instance that was asked for it, whether or not that instance is believed to hold it. Each
  * instance hands the lock to the first waiter in its queue, or publishes the release if there is none.
  */
+
 import { isQuorum } from '../core/quorum.ts';
-import {
-  countReleased,
-  countSubscribers,
-  parseReleaseVerdict,
-  type ReleaseVerdict,
-} from '../failure/release-verdict.ts';
+import { type ReleaseVerdict, toReleaseVerdict } from '../failure/release-verdict.ts';
 import type { ServerHealth } from '../instance/server-health.ts';
+import type { Failure } from '../message/answer.ts';
+import { countReleased, type MissingLock, type ReleaseReply } from '../message/release-reply.ts';
 import type { Request } from '../message/request.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { TimedOperation } from '../scheduling/shared-timer.ts';
 import type { PendingReleases } from '../voting/pending-releases.ts';
 import { countReconnects, type QuorumContext } from '../voting/quorum-context.ts';
 import { type LossListener, ReleaseEvidence } from './release-evidence.ts';
+
+type Collaborators = Pick<
+  QuorumContext,
+  'settings' | 'quorum' | 'batchers' | 'hasCluster' | 'sharedTimer' | 'profile'
+>;
 
 /** The result of {@link Lock.release}. Releasing an expired lock isn't an error: `wasHeld` is then false. */
 export interface Release {
@@ -30,8 +33,8 @@ export interface Release {
 
 /** The parameters of one release. */
 export interface ReleaseParams {
-  /** Its `expectedAnswer` is the number of resources. */
-  readonly request: Request;
+  readonly request: Request<ReleaseReply>;
+  readonly resourceCount: number;
   readonly ttlMs: number;
   /** The instances that were asked for the lock; the others cannot hold it. */
   readonly askedInstances: readonly number[];
@@ -49,18 +52,18 @@ export interface ReleaseParams {
  * Resolves when a quorum has released the lock, when that has become impossible, or on timeout. Once the lock is free on a
  * quorum, it doesn't wait for an unresponsive instance just to find out `wasHeld`. Never rejects.
  */
-export function releaseClaim(context: QuorumContext, params: ReleaseParams): Promise<Release> {
+export function releaseClaim(context: Collaborators, params: ReleaseParams): Promise<Release> {
   return new Promise((resolve) => new ClaimRelease(context, params, resolve).send());
 }
 
 class ClaimRelease implements TimedOperation {
   dueAtMs: number;
   timerLink: TimedOperation['timerLink'];
-  readonly #context: QuorumContext;
+  readonly #context: Collaborators;
   readonly #params: ReleaseParams;
   readonly #resolve: (release: Release) => void;
   /** The reply of each instance, by index. */
-  readonly #answers: unknown[] = [];
+  readonly #answers: (ReleaseReply | Failure | undefined)[] = [];
   /** How many more instances must confirm the release before `wasHeld` is true. */
   #confirmationsNeeded: number;
   /** How many more instances must be known not to have the lock before another client can get it. */
@@ -71,7 +74,7 @@ class ClaimRelease implements TimedOperation {
   /** Only created if an instance doesn't confirm the release of a valid lock. */
   #evidence: ReleaseEvidence | undefined;
 
-  constructor(context: QuorumContext, params: ReleaseParams, resolve: (release: Release) => void) {
+  constructor(context: Collaborators, params: ReleaseParams, resolve: (release: Release) => void) {
     this.#context = context;
     this.#params = params;
     this.#resolve = resolve;
@@ -84,7 +87,7 @@ class ClaimRelease implements TimedOperation {
 
   send(): void {
     const { request, askedInstances, pendingReleases } = this.#params;
-    const hear = (answer: unknown, index: number) => this.#onAnswer(answer, index);
+    const hear = (answer: ReleaseReply | Failure, index: number) => this.#onAnswer(answer, index);
     for (let i = 0; i < askedInstances.length; i++)
       if (pendingReleases !== undefined) pendingReleases.send(askedInstances[i]!, request, hear);
       else this.#context.batchers[askedInstances[i]!]?.send(request, hear);
@@ -114,10 +117,10 @@ class ClaimRelease implements TimedOperation {
     return replyTimeoutMs(settings, profile.failsFast || isFree ? 0 : undefined);
   }
 
-  #onAnswer(answer: unknown, index: number): void {
+  #onAnswer(answer: ReleaseReply | Failure, index: number): void {
     const released = countReleased(answer);
-    const isConfirmed = released === this.#params.request.expectedAnswer;
-    if (!isConfirmed) this.#addEvidence(answer, index);
+    const isConfirmed = released === this.#params.resourceCount;
+    if (!isConfirmed) this.#addEvidence(answer.kind === 'released' ? answer.missing : undefined, index);
     if (this.#isDecided) return;
     this.#answers[index] = answer;
     this.#unansweredCount--;
@@ -126,14 +129,14 @@ class ClaimRelease implements TimedOperation {
     if (this.#confirmationsNeeded === 0 || !this.#isWorthWaiting()) this.#decide();
   }
 
-  #addEvidence(answer: unknown, index: number): void {
+  #addEvidence(missing: MissingLock | undefined, index: number): void {
     const { lock, isLockValid, askedInstances } = this.#params;
     if (lock === undefined || !isLockValid) return;
     this.#evidence ??= new ReleaseEvidence(this.#context, lock, {
       reconnectCount: this.#reconnectCount,
       spareCount: this.#context.batchers.length - askedInstances.length,
     });
-    this.#evidence.add(answer, index);
+    this.#evidence.add(missing, index);
   }
 
   #isWorthWaiting(): boolean {
@@ -159,7 +162,7 @@ class ClaimRelease implements TimedOperation {
 
   #decide(): void {
     const { batchers, sharedTimer } = this.#context;
-    const { askedInstances, request, lock } = this.#params;
+    const { askedInstances, resourceCount, lock } = this.#params;
     this.#isDecided = true;
     sharedTimer.delete(this);
     const verdicts: ReleaseVerdict[] = [];
@@ -167,8 +170,8 @@ class ClaimRelease implements TimedOperation {
     for (let index = 0; index < batchers.length; index++) {
       const { name } = batchers[index]!.instance;
       const answer = this.#answers[index];
-      listeners = Math.max(listeners, countSubscribers(answer));
-      if (answer !== undefined) verdicts.push(parseReleaseVerdict(name, answer, request.expectedAnswer ?? 1));
+      if (answer?.kind === 'released') listeners = Math.max(listeners, answer.subscribers);
+      if (answer !== undefined) verdicts.push(toReleaseVerdict(name, answer, resourceCount));
       else
         verdicts.push({ instance: name, kind: askedInstances.includes(index) ? 'unanswered' : 'not-asked' });
     }

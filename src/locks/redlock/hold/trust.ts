@@ -6,13 +6,15 @@ import { driftAllowanceMs } from '../core/ballot.ts';
 import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 
+type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'safeguards' | 'restartPolicy'>;
+
 /** Whether a lock with this TTL needs confirmations to stay trusted. */
-export function isLongTtl({ safeguards, restartPolicy }: QuorumContext, ttlMs: number): boolean {
+export function isLongTtl({ safeguards, restartPolicy }: Collaborators, ttlMs: number): boolean {
   return ttlMs > safeguards.protectedTtlMs && restartPolicy.mode !== 'nothing';
 }
 
 /** Returns how long a confirmation can be trusted, from when it was sent. */
-export function trustPeriodMs(context: QuorumContext): number {
+export function trustPeriodMs(context: Collaborators): number {
   const { protectedTtlMs } = context.safeguards;
   return protectedTtlMs - driftAllowanceMs(context, protectedTtlMs);
 }
@@ -22,10 +24,10 @@ export function trustPeriodMs(context: QuorumContext): number {
  * before. A loss in that time would have shown as a grace period, so these polls also vouch for the record's other locks.
  */
 export class CleanPolls {
-  readonly #context: QuorumContext;
+  readonly #context: Collaborators;
   #series: { readonly firstAnsweredAt: ClockReading; lastSentAt: ClockReading } | undefined;
 
-  constructor(context: QuorumContext) {
+  constructor(context: Collaborators) {
     this.#context = context;
   }
 

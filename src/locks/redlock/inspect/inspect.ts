@@ -1,11 +1,12 @@
 /** Implements `inspect` and `forceRelease`, which operate on locks that the caller doesn't hold. */
+
 import { checkInteger } from '../../../base/input/option-value.ts';
 import { MAX_TOKEN } from '../core/vote.ts';
-import { countReleased } from '../failure/release-verdict.ts';
 import { allPermitKeysOf, keysOf, permitKeysOf, type ResourceKeys } from '../message/key.ts';
-import { releaseRequest, scanRequest } from '../message/request.ts';
+import { countReleased } from '../message/release-reply.ts';
 import { MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../option.ts';
-import { parseScanReply } from '../script/scan.ts';
+import { releaseRequest } from '../script/release.ts';
+import { scanRequest } from '../script/scan.ts';
 import { askQuorum } from '../voting/ask-quorum.ts';
 import { findPossibleHolders, type LockHolder } from '../voting/holder-query.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
@@ -69,7 +70,12 @@ async function findTakenPermits(context: QuorumContext, resource: string): Promi
   try {
     cancellations.throwIfClosed();
     const request = scanRequest(allPermitKeysOf(settings.prefix, resource, MAX_PERMITS));
-    const replies = await askQuorum(context, { resource, action: 'inspect', request, parse: parseScanReply });
+    const replies = await askQuorum(context, {
+      resource,
+      action: 'inspect',
+      request,
+      select: ({ permits }) => permits,
+    });
     return [...new Array(MAX_PERMITS).keys()].filter((slot) =>
       replies.some((permits) => permits[slot]?.kind !== 'free'),
     );
@@ -101,7 +107,7 @@ export async function forceRelease(
       resource: name,
       action: 'release',
       request: releaseRequest({ resources: [keys], value }, 'waiters', 0, revokedMs),
-      parse: countReleased,
+      select: (reply) => countReleased(reply),
     });
   });
   return (await Promise.all(releases)).flat().includes(1);

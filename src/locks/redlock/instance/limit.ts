@@ -10,6 +10,8 @@ export const DEFAULT_LIMITS = {
   requestsInCall: 128,
   /** After a reconnect, this many of a cluster's records are checked at once. The others are checked on their next use. */
   probedRecords: 64,
+  /** A caller first looks at this many permits of a large semaphore. If a tenth is free, 99% of such samples contain one. */
+  sampledPermits: 48,
 };
 
 export type Limits = Readonly<typeof DEFAULT_LIMITS>;

@@ -8,7 +8,7 @@ import { recoveryReadCountOf } from '../core/quorum.ts';
 import { LockLost, type Verdict } from '../error.ts';
 import type { TransferTicket } from '../hold/ticket.ts';
 import { markPermitValue, type NewValue } from '../message/lock-value.ts';
-import { adoptRequest } from '../message/request.ts';
+import { adoptRequest, undoAdoptionRequest } from '../script/adopt.ts';
 import type { Caller } from '../wait/caller.ts';
 import { ExclusiveKind, type RoundRequest } from './exclusive.ts';
 
@@ -42,12 +42,10 @@ export class AdoptedKind extends ExclusiveKind {
       value,
       ...(slot !== undefined && { value: markPermitValue(value), slot }),
     };
+    const adoption = { ttlMs, tombstoneMs, sender: this.#transferTicket };
     return {
-      request: adoptRequest(claim, { action: 'adopt', ttlMs, tombstoneMs }, this.#transferTicket),
-      undo: {
-        ...adoptRequest(claim, { action: 'undo', ttlMs: 0, tombstoneMs }, this.#transferTicket),
-        retryForMs: ttlMs,
-      },
+      request: adoptRequest(claim, adoption),
+      undo: undoAdoptionRequest(claim, adoption),
       // An instance that isn't asked would keep the sender's value until the ticket expires.
       instancesToAsk: this.context.allInstances,
     };

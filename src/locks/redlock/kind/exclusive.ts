@@ -5,10 +5,17 @@
 
 import type { Verdict } from '../error.ts';
 import type { NewValue } from '../message/lock-value.ts';
-import { acquireRequest, type NewClaim, writerWaitingRequest } from '../message/request.ts';
+import type { NewClaim } from '../message/request.ts';
 import { sleep, type Waker, wakerOf } from '../scheduling/sleep.ts';
+import { acquireRequest } from '../script/acquire.ts';
+import { writerWaitingRequest } from '../script/want.ts';
 import { areClientsClosed, areClientsReconnecting, type QuorumContext } from '../voting/quorum-context.ts';
-import { type RoundParams, RoundRunner, type RoundTerms } from '../voting/round-runner.ts';
+import {
+  type RoundCollaborators,
+  type RoundParams,
+  RoundRunner,
+  type RoundTerms,
+} from '../voting/round-runner.ts';
 import { askForBlocker, inferBlocker } from '../wait/blocker.ts';
 import type { Caller } from '../wait/caller.ts';
 import { NO_TURN, type Turn, type TurnHolder } from '../wait/local-queue.ts';
@@ -41,7 +48,8 @@ export interface ExclusiveParams {
 export class ExclusiveKind implements LockKind {
   readonly channels: readonly string[];
   protected readonly caller: Caller;
-  protected readonly context: QuorumContext;
+  protected readonly context: RoundCollaborators &
+    Pick<QuorumContext, 'instanceSelector' | 'cancellations' | 'values'>;
   protected readonly waiter: Waiter;
   /** The names of the queues in this process in which the caller waits for its turn. */
   protected localQueueNames: readonly string[];

@@ -9,10 +9,9 @@
  */
 
 import { isQuorum, type Quorum } from '../core/quorum.ts';
-import { findNumber, hasKeyword } from '../message/answer.ts';
 import { keysOf, type ResourceKeys } from '../message/key.ts';
 import type { NewValue } from '../message/lock-value.ts';
-import { type QueueAction, queueRequest, type Request } from '../message/request.ts';
+import { type Place, type QueueAction, queueRequest } from '../script/queue.ts';
 import { runQuery, toVerdicts } from '../voting/ask-quorum.ts';
 import type { RoundRunner, RoundTerms } from '../voting/round-runner.ts';
 import type { Caller } from '../wait/caller.ts';
@@ -44,12 +43,6 @@ export function queueKeysOf(prefix: string, { resource }: ResourceKeys): QueueKe
     queueKey: keysOf(`${prefix}line:`, resource).lock,
     livenessKey: keysOf(`${prefix}alive:`, resource).lock,
   };
-}
-
-/** A waiter's position on one instance: how many are ahead of it, and its ticket. */
-interface QueuePosition {
-  readonly aheadCount: number;
-  readonly ticket: number;
 }
 
 export class FairKind extends ExclusiveKind {
@@ -135,7 +128,7 @@ export class FairKind extends ExclusiveKind {
     for (const batcher of this.context.batchers) batcher.send(request, () => {});
   }
 
-  #createQueueRequest(action: QueueAction): Request {
+  #createQueueRequest(action: QueueAction): ReturnType<typeof queueRequest> {
     return queueRequest(this.#keys, action, {
       waiter: this.#waiterId,
       ticket: this.#queueTicket,
@@ -148,7 +141,7 @@ export class FairKind extends ExclusiveKind {
    * instances report. If the request times out, there may be fewer.
    * @throws LockUnavailable if the call's deadline passes first
    */
-  async #enqueue(): Promise<readonly QueuePosition[]> {
+  async #enqueue(): Promise<readonly Place[]> {
     const { caller, context } = this;
     const sinceMs = this.#unansweredSinceMs ?? context.settings.world.monotonicMs();
     const { answers, failures } = await runQuery(context, {
@@ -156,7 +149,7 @@ export class FairKind extends ExclusiveKind {
       ttlMs: caller.options.ttlMs,
       maxReplyWaitMs: caller.remainingReplyWaitMs(sinceMs),
       cancellation: caller.cancellation,
-      parse: parsePosition,
+      select: (reply) => (reply.kind === 'place' ? reply : undefined),
       isEnough: (positions) => isTurnDecided(positions, context.quorum),
     });
     this.#unansweredSinceMs = isQuorum(context.quorum, answers.length) ? undefined : sinceMs;
@@ -171,13 +164,7 @@ export class FairKind extends ExclusiveKind {
  * Returns true once a quorum says that the caller is first in the queue, or a quorum says that it isn't. Until then,
  * the caller waits for the remaining instances, so that one stale instance doesn't hold it back.
  */
-function isTurnDecided(positions: readonly QueuePosition[], quorum: Quorum): boolean {
+function isTurnDecided(positions: readonly Place[], quorum: Quorum): boolean {
   const first = positions.filter(({ aheadCount }) => aheadCount === 0).length;
   return isQuorum(quorum, first) || isQuorum(quorum, positions.length - first);
-}
-
-function parsePosition(answer: unknown): QueuePosition | undefined {
-  if (!hasKeyword(answer, 'place')) return undefined;
-  const [aheadCount, ticket] = [findNumber(answer, 'ahead'), findNumber(answer, 'ticket')];
-  return aheadCount >= 0 && ticket >= 0 ? { aheadCount, ticket } : undefined;
 }

@@ -7,12 +7,9 @@
  */
 
 import { type NewValue, toReservationValue } from '../message/lock-value.ts';
-import {
-  acquireOrReserveRequest,
-  type Claim,
-  releaseRequest,
-  stopReservingRequest,
-} from '../message/request.ts';
+import type { Claim } from '../message/request.ts';
+import { releaseRequest } from '../script/release.ts';
+import { leaveQueueRequest, reservingPosition, waitRequest } from '../script/wait.ts';
 import type { Caller } from '../wait/caller.ts';
 import { ExclusiveKind, type RoundRequest } from './exclusive.ts';
 
@@ -44,14 +41,9 @@ export class MultiResourceKind extends ExclusiveKind {
     if (nowMs >= this.#phase.endsAtMs) this.#startGathering(value, nowMs);
     const phase = this.#phase;
     if (phase.kind === 'waiting') return super.buildRequest(value);
-    const place = { ticket: phase.ticket, reservation: phase.reservation.value };
+    const place = reservingPosition(phase.ticket, phase.reservation.value);
     return {
-      request: acquireOrReserveRequest(
-        { resources: keys, value },
-        options.ttlMs,
-        this.context.tokenHints.highest,
-        place,
-      ),
+      request: waitRequest({ resources: keys, value }, options.ttlMs, this.context.tokenHints.highest, place),
     };
   }
 
@@ -78,7 +70,7 @@ export class MultiResourceKind extends ExclusiveKind {
   #giveUpReservations(): void {
     if (this.#phase.kind === 'waiting') return;
     const { reservation, ticket } = this.#phase;
-    const leave = stopReservingRequest(reservation, ticket);
+    const leave = leaveQueueRequest(reservation, reservingPosition(ticket, reservation.value));
     const release = releaseRequest(reservation, 'waiters', this.caller.options.ttlMs);
     for (const batcher of this.context.batchers)
       for (const request of [leave, release]) batcher.send(request, () => {});

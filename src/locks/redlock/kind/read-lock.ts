@@ -10,15 +10,10 @@
 import type { Verdict } from '../error.ts';
 import type { GrantOwner } from '../instance/request-batcher.ts';
 import { type NewValue, toReservationValue } from '../message/lock-value.ts';
-import {
-  acquireOrReserveRequest,
-  type Claim,
-  type ReleaseAudience,
-  type Request,
-  readLockRequest,
-  releaseRequest,
-  stopReservingRequest,
-} from '../message/request.ts';
+import type { Claim, Request } from '../message/request.ts';
+import { type ReleaseAudience, releaseRequest } from '../script/release.ts';
+import { readLockRequest } from '../script/share.ts';
+import { leaveQueueRequest, reservingPosition, waitRequest } from '../script/wait.ts';
 import { flushRequests } from '../voting/quorum-context.ts';
 import type { Caller } from '../wait/caller.ts';
 import type { CallerGroup, GroupMember } from '../wait/caller-group.ts';
@@ -99,14 +94,9 @@ export class ReadLockKind extends GroupKind {
     const claim = { resources: keys, value: toReservationValue(value) };
     const instances = this.context.instanceSelector.selectForQueue(keys[0]!.lock);
     this.#phase = { kind: 'reserving', claim, instances };
-    const place = { ticket: this.#ticket, reservation: claim.value };
+    const place = reservingPosition(this.#ticket, claim.value);
     // The lock may be free although the reader is refused, because a writer is waiting. That writer must then get it.
-    const request = acquireOrReserveRequest(
-      claim,
-      RESERVATION_TTL_MS,
-      this.context.tokenHints.highest,
-      place,
-    );
+    const request = waitRequest(claim, RESERVATION_TTL_MS, this.context.tokenHints.highest, place);
     this.#send(instances, request, {
       onPossibleGrant: (instance) => passOn(this.context.batchers[instance], claim, RESERVATION_TTL_MS),
     });
@@ -126,7 +116,7 @@ export class ReadLockKind extends GroupKind {
   }
 
   #leaveQueue({ claim, instances }: Reserving): void {
-    this.#send(instances, stopReservingRequest(claim, this.#ticket));
+    this.#send(instances, leaveQueueRequest(claim, reservingPosition(this.#ticket, claim.value)));
   }
 
   #releaseReservation({ claim, instances }: Reserving, audience: ReleaseAudience): void {

@@ -5,7 +5,7 @@
 import { isError } from '../../../base/error.ts';
 import type { Instance, Script } from '../../../client/instance.ts';
 import { MismatchedReply } from '../../../client/mismatched-reply.ts';
-import { unexpectedReplyError } from '../core/vote.ts';
+import { unexpectedReplyError } from './answer.ts';
 import { removeTag } from './reply-tag.ts';
 
 export interface ScriptCall {

@@ -1,42 +1,51 @@
 /**
- * Builds the keys and arguments of a script call: a CallPrefix that is the same for every call of the script, followed
- * by the batched requests and the tag. The prefix carries the options, and everything in which tidelock/node-redlock differs.
+ * Builds the keys and arguments of a script call: a *head* that is the same for every call of the script, followed by the
+ * batched requests and the tag. The head carries the options, and everything in which tidelock/node-redlock differs.
  */
-
 import { formatInteger } from '../../../base/number/format-integer.ts';
-import {
-  policyNameOf,
-  type RestartDetection,
-  type RestartPolicy,
-  trustsData,
-} from '../core/restart-check.ts';
 import { type KeyLayout, witnessKey } from './key.ts';
-import type { CallArguments, Request } from './request.ts';
+import { policyNameOf, type RestartDetection, type RestartPolicy, trustsData } from './restart-policy.ts';
 
-/** The keys and arguments that begin every call of a script, and how to treat its reply. */
-export interface CallPrefix {
-  /**
-   * The first key, before those of the requests. `any` is for a script that doesn't read it, so that a cluster needn't
-   * find the record.
-   */
-  readonly firstKey?: 'record' | 'any';
-  /** Returns the witness key, if that follows the record. */
-  readonly witnessOf?: (record: string) => string;
+/** The keys and arguments that part/head.lua and part/record.lua read. */
+export const HEADS = {
+  none: { keys: [], args: [] },
+  head: { keys: ['record'], args: ['database', 'naming'] },
+  record: { keys: ['record', 'witness'], args: ['database', 'naming', 'detection', 'policy', 'idle_ms'] },
+} as const;
+
+/** A Lua script, with the names that its header gives to its keys and arguments. */
+export interface ScriptDefinition {
+  readonly name: string;
+  readonly source: string;
+  readonly head: keyof typeof HEADS;
+  /** The options that follow the head's arguments. */
+  readonly callArgs?: readonly ('tombstone_ms' | 'publish' | 'flags')[];
+  /** The keys of each resource. `lastKeys` follow those of all resources of a request. */
+  readonly keys: readonly string[];
+  readonly lastKeys?: readonly string[];
+  /** The arguments of each request. */
   readonly args: readonly string[];
-  /** Whether the reply is only valid if check.lua has run since the last restart and the last reconnect. */
+  /** Whether its result only counts if check.lua has run since the last restart and the last reconnect. */
   readonly needsCheck?: boolean;
-  /** If set, the reply is only accepted once the script's writes are on disk, which may take this long. */
-  readonly onDiskWithinMs?: number | undefined;
-  /** Whether the script takes only one request. */
+  /** Whether the option `waitForDisk` applies to its writes. */
+  readonly waitsForDisk?: boolean;
+  /** Whether it takes only one request. */
   readonly isUnbatched?: boolean;
+  /** Whether it never reads its first key, so that a cluster needn't find the record. */
+  readonly ignoresRecord?: boolean;
 }
 
-export type CallPrefixes = Readonly<Record<Request['script'], CallPrefix>>;
+export interface CallHead {
+  readonly keysFor: (record: string) => readonly string[];
+  readonly args: readonly string[];
+  /** If set, the result is only accepted once the script's writes are on disk, which may take this long. */
+  readonly onDiskWithinMs?: number | undefined;
+}
 
-/** Returns the prefixes for one way of detecting restarts. They are cached, so a call to several instances is encoded once. */
-export type CallPrefixLookup = (detection: RestartDetection) => CallPrefixes;
+/** Heads are cached, and compared by identity, so that a call to several instances is encoded once. */
+export type HeadLookup = (script: ScriptDefinition, detection: RestartDetection) => CallHead;
 
-export interface CallPrefixOptions {
+export interface HeadOptions {
   readonly layout: KeyLayout;
   readonly restartPolicy: RestartPolicy;
   readonly counterIdleMs: number;
@@ -45,72 +54,51 @@ export interface CallPrefixOptions {
   readonly diskTimeoutMs: number | undefined;
 }
 
-/** Returns the arguments of part/head.lua. */
-export function layoutArgsOf({ database, naming }: KeyLayout): readonly string[] {
-  return [String(database ?? ''), naming];
+export interface CallArguments {
+  readonly head: CallHead;
+  /** Also the last of `args`. See reply-tag.ts. */
+  readonly tag: number;
+  readonly keys: readonly string[];
+  readonly args: readonly string[];
 }
 
 /** @param publish the command that notifies waiting clients: PUBLISH, or SPUBLISH on a cluster */
-export function createCallPrefixes(options: CallPrefixOptions, publish: string): CallPrefixLookup {
-  const { restartPolicy, diskTimeoutMs: onDiskWithinMs } = options;
-  const layout = layoutArgsOf(options.layout);
+export function createHeadLookup(options: HeadOptions, publish: string): HeadLookup {
+  const { restartPolicy, layout } = options;
   const usesRunId = restartPolicy.mode === 'record' || restartPolicy.mode === 'run-id';
-  const recovery: CallPrefix = {
-    firstKey: 'record',
-    args: [
-      ...layout,
-      [usesRunId && 'run-id', !restartPolicy.isOnlyInstance && 'quorum'].filter(Boolean).join(' '),
-    ],
-    isUnbatched: true,
+  const keysFor = {
+    none: () => [],
+    head: (record: string) => [record],
+    record: (record: string) => [record, witnessKey(record, trustsData(restartPolicy))],
   };
-  const witnessOf = (record: string) => witnessKey(record, trustsData(restartPolicy));
-  const build = (detection: RestartDetection): CallPrefixes => {
-    const args = [...layout, detection, policyNameOf(restartPolicy), String(options.counterIdleMs)];
-    const withRecord = { firstKey: 'record', witnessOf, args } as const;
-    const followUp = { ...withRecord, onDiskWithinMs };
-    const vote = { ...followUp, needsCheck: true };
-    return {
-      acquire: vote,
-      share: vote,
-      wait: vote,
-      adopt: vote,
-      extend: vote,
-      join: vote,
-      raise: followUp,
-      touch: { firstKey: 'any', args: layout, onDiskWithinMs, isUnbatched: true },
-      'touch-backup': { firstKey: 'record', args: layout, onDiskWithinMs, isUnbatched: true },
-      release: { ...withRecord, args: [...args, String(options.tombstoneMs), publish] },
-      unlock: { firstKey: 'record', args: [...layout, publish] },
-      inspect: recovery,
-      admit: recovery,
-      peek: { ...withRecord, needsCheck: true },
-      want: { firstKey: 'record', args: [...layout, publish] },
-      identify: { firstKey: 'record', args: layout, isUnbatched: true },
-      scan: { firstKey: 'record', args: layout, isUnbatched: true },
-      queue: { firstKey: 'record', args: [...layout, publish] },
-      // Behind a proxy, a schedule is stored on the shard of its own key.
-      schedule: { args: [], onDiskWithinMs, isUnbatched: true },
+  const build: HeadLookup = ({ head, callArgs = [], waitsForDisk }, detection) => {
+    const values = {
+      database: String(layout.database ?? ''),
+      naming: layout.naming,
+      detection,
+      policy: policyNameOf(restartPolicy),
+      idle_ms: String(options.counterIdleMs),
+      tombstone_ms: String(options.tombstoneMs),
+      publish,
+      flags: [usesRunId && 'run-id', !restartPolicy.isOnlyInstance && 'quorum'].filter(Boolean).join(' '),
     };
+    const args = [...HEADS[head].args, ...callArgs].map((name) => values[name]);
+    return { keysFor: keysFor[head], args, onDiskWithinMs: waitsForDisk ? options.diskTimeoutMs : undefined };
   };
-  const built: { [Each in RestartDetection]?: CallPrefixes } = {};
-  return (detection) => (built[detection] ??= build(detection));
+  const built: { [Each in RestartDetection]?: Record<string, CallHead> } = {};
+  return (script, detection) => ((built[detection] ??= {})[script.name] ??= build(script, detection));
 }
 
-/** Builds the keys and arguments of a call. @param first the first key, if the prefix has one */
 export function buildCallArguments(
-  request: Request,
-  callPrefix: CallPrefix,
-  first: string,
+  request: { readonly keys: readonly string[]; readonly args: readonly string[] },
+  head: CallHead,
+  record: string,
   tag: number,
 ): CallArguments {
-  const { firstKey, witnessOf } = callPrefix;
-  const keys = witnessOf ? [first, witnessOf(first)] : firstKey ? [first] : NO_KEYS;
-  const args = concat(callPrefix.args, request.args, 1);
+  const args = concat(head.args, request.args, 1);
   args[args.length - 1] = formatInteger(tag);
-  return { callPrefix, tag, keys: concat(keys, request.keys, 0), args };
+  return { head, tag, keys: concat(head.keysFor(record), request.keys, 0), args };
 }
-
-const NO_KEYS: readonly string[] = [];
 
 /** Faster for short arrays than spreading or `Array.prototype.concat`, which calls into V8's runtime. */
 function concat(first: readonly string[], second: readonly string[], spareCount: number): string[] {

@@ -3,7 +3,7 @@
  * otherwise count as a grant. So the last argument of a call is a *tag*, which its reply repeats (part/tag.lua). Errors have
  * no tag, but never count as a grant.
  *
- * A tag is a number, so that the usual reply is still an integer (see reply.ts).
+ * A tag is a number, so that the usual reply is still an integer (see answer.ts).
  */
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 

@@ -1,5 +1,17 @@
-/** Parses the reply of scan.lua, which lists a semaphore's permits on one instance. */
-import { hasKeyword } from '../message/answer.ts';
+/** Asks which of a semaphore's permits are free. */
+
+import source from '../../../../lua/locks/scan.lua';
+import type { ResourceKeys } from '../message/key.ts';
+import { encodeArgs, encodeKeys, type Request } from '../message/request.ts';
+
+export const SCAN = {
+  name: 'scan',
+  source,
+  head: 'head',
+  isUnbatched: true,
+  keys: ['lock'],
+  args: ['detail', 'own_prefix'],
+} as const;
 
 export type ScannedPermit =
   | { readonly kind: 'free' }
@@ -13,9 +25,18 @@ export type ScannedPermit =
 
 const FREE: ScannedPermit = { kind: 'free' };
 
-/** Returns the permits by slot, or undefined if the instance has failed to scan. */
-export function parseScanReply(answer: unknown): readonly ScannedPermit[] | undefined {
-  return hasKeyword(answer, 'permits') ? answer.slice(1).map(parsePermit) : undefined;
+/** @param clientId is only given for a caller that may wait, and needs details */
+export function scanRequest(
+  permits: readonly ResourceKeys[],
+  clientId?: string,
+): Request<{ kind: 'permits'; permits: readonly ScannedPermit[] }> {
+  const detail = clientId === undefined ? 'brief' : 'details';
+  return {
+    script: SCAN,
+    keys: encodeKeys(SCAN.keys, permits),
+    args: encodeArgs(SCAN.args, { detail, own_prefix: clientId ?? '' }),
+    parse: ([kind, ...words]) => (kind === 'permits' ? { kind, permits: words.map(parsePermit) } : undefined),
+  };
 }
 
 function parsePermit(word: string): ScannedPermit {

@@ -1,53 +1,36 @@
-/** The Lua scripts of the locks, with their SHA1 digests. */
+/** The Lua scripts of the locks, with their SHA1 digests. Each has a module of the same name in this directory. */
+
 import { createHash } from 'node:crypto';
-import acquire from '../../../../lua/locks/acquire.lua';
-import admit from '../../../../lua/locks/admit.lua';
-import adopt from '../../../../lua/locks/adopt.lua';
-import check from '../../../../lua/locks/check.lua';
-import extend from '../../../../lua/locks/extend.lua';
-import identify from '../../../../lua/locks/identify.lua';
-import inspect from '../../../../lua/locks/inspect.lua';
-import join from '../../../../lua/locks/join.lua';
-import peek from '../../../../lua/locks/peek.lua';
-import queue from '../../../../lua/locks/queue.lua';
-import raise from '../../../../lua/locks/raise.lua';
-import release from '../../../../lua/locks/release.lua';
-import retire from '../../../../lua/locks/retire.lua';
-import scan from '../../../../lua/locks/scan.lua';
-import schedule from '../../../../lua/locks/schedule.lua';
-import share from '../../../../lua/locks/share.lua';
-import touch from '../../../../lua/locks/touch.lua';
-import touchBackup from '../../../../lua/locks/touch-backup.lua';
-import unlock from '../../../../lua/locks/unlock.lua';
-import wait from '../../../../lua/locks/wait.lua';
-import want from '../../../../lua/locks/want.lua';
 import type { Script } from '../../../client/instance.ts';
+import type { ScriptDefinition } from '../message/head.ts';
+import { ACQUIRE } from './acquire.ts';
+import { ADMIT } from './admit.ts';
+import { ADOPT } from './adopt.ts';
+import { CHECK } from './check.ts';
+import { EXTEND } from './extend.ts';
+import { IDENTIFY } from './identify.ts';
+import { INSPECT } from './inspect.ts';
+import { JOIN } from './join.ts';
+import { PEEK } from './peek.ts';
+import { QUEUE } from './queue.ts';
+import { RAISE } from './raise.ts';
+import { RELEASE } from './release.ts';
+import { RETIRE } from './retire.ts';
+import { SCAN } from './scan.ts';
+import { SCHEDULE } from './schedule.ts';
+import { SHARE } from './share.ts';
+import { TOUCH } from './touch.ts';
+import { TOUCH_BACKUP } from './touch-backup.ts';
+import { UNLOCK } from './unlock.ts';
+import { WAIT } from './wait.ts';
+import { WANT } from './want.ts';
 
-const LUA_SOURCES = {
-  acquire,
-  admit,
-  adopt,
-  check,
-  extend,
-  identify,
-  inspect,
-  join,
-  peek,
-  queue,
-  raise,
-  release,
-  retire,
-  scan,
-  schedule,
-  share,
-  touch,
-  'touch-backup': touchBackup,
-  unlock,
-  wait,
-  want,
-};
+export const DEFINITIONS = [
+  ...[ACQUIRE, SHARE, WAIT, ADOPT, JOIN, RAISE, WANT, QUEUE, EXTEND, TOUCH, TOUCH_BACKUP, RELEASE, UNLOCK],
+  ...[PEEK, SCAN, SCHEDULE, CHECK, INSPECT, ADMIT, RETIRE, IDENTIFY],
+] as const satisfies readonly ScriptDefinition[];
 
-export type ScriptName = keyof typeof LUA_SOURCES;
+export type ScriptName = (typeof DEFINITIONS)[number]['name'];
 
 export type Scripts = Readonly<Record<ScriptName, Script>>;
 
@@ -59,7 +42,7 @@ export function createScript(name: ScriptName, source: string): Script {
 
 /** Digests are computed once per process, because some services create a Redlock for every request. */
 const SCRIPTS = Object.fromEntries(
-  Object.entries(LUA_SOURCES).map(([name, source]) => [name, createScript(name as ScriptName, source)]),
+  DEFINITIONS.map(({ name, source }) => [name, createScript(name, source)]),
 ) as Scripts;
 
 export function loadScripts(): Scripts {

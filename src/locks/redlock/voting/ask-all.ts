@@ -2,24 +2,31 @@
  * Sends one request to all instances, and collects their answers until there are enough or the request times out. This
  * is for requests that aren't part of a voting round on a lock.
  */
+
 import { isQuorum } from '../core/quorum.ts';
+import type { Failure, ScriptReply } from '../message/answer.ts';
 import type { Request } from '../message/request.ts';
 import { instanceTimeoutOf, replyTimeoutMs, type Settings } from '../option.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
 import type { QuorumContext } from './quorum-context.ts';
+
+export type QueryCollaborators = Pick<
+  QuorumContext,
+  'settings' | 'quorum' | 'batchers' | 'allInstances' | 'throttle'
+>;
 
 const KEEP_ALIVE_TIMER_OPTIONS = { keepsAlive: true };
 /** Lets a busy process read the replies that have already arrived. */
 const MIN_EXTRA_WAIT_MS = 50;
 
 /** A request for all instances, with the rule for when to stop waiting. */
-export interface BroadcastRequest<Answer> {
+export interface BroadcastRequest<Reply extends ScriptReply, Answer> {
   /** The request, or a function that returns each instance's own, and undefined for an instance to leave out. */
-  readonly request: Request | ((instance: number) => Request | undefined);
+  readonly request: Request<Reply> | ((instance: number) => Request<Reply> | undefined);
   /** The TTL of the lock concerned, from which the timeout is derived. */
   readonly ttlMs: number;
-  /** Parses an answer. Returns undefined if it is invalid. */
-  readonly parse: (answer: unknown, instance: number) => Answer | undefined;
+  /** Returns what the caller needs of a reply, or undefined if the reply doesn't count. */
+  readonly select: (reply: Reply | Failure, instance: number) => Answer | undefined;
   /** Whether these answers suffice, so that the remaining instances needn't be waited for. */
   readonly isEnough: (answers: readonly Answer[]) => boolean;
   /** Stops the wait at once. The caller must then check it, because it gets the answers so far. */
@@ -34,11 +41,11 @@ export interface BroadcastRequest<Answer> {
  * Resolves to the answers that arrived in time, and never rejects. Slow and unresponsive instances are only waited for
  * while fewer than a quorum have answered.
  */
-export function askAll<Answer>(
-  { batchers, allInstances, settings, quorum, throttle }: QuorumContext,
-  broadcast: BroadcastRequest<Answer>,
+export function askAll<Reply extends ScriptReply, Answer>(
+  { batchers, allInstances, settings, quorum, throttle }: QueryCollaborators,
+  broadcast: BroadcastRequest<Reply, Answer>,
 ): Promise<readonly Answer[]> {
-  const { request, ttlMs, parse, isEnough, cancellation, awaitsSlowReplies = true } = broadcast;
+  const { request, ttlMs, select, isEnough, cancellation, awaitsSlowReplies = true } = broadcast;
   if (cancellation?.isCancelled) return Promise.resolve([]);
   const { world } = settings;
   const requests = batchers.map((_, index) => (typeof request === 'function' ? request(index) : request));
@@ -66,8 +73,8 @@ export function askAll<Answer>(
         finish();
       else timer = world.setTimer(onTimeout, extraWaitMs(settings, broadcast), KEEP_ALIVE_TIMER_OPTIONS);
     };
-    const onAnswer = (reply: unknown, instance: number) => {
-      const answer = parse(reply, instance);
+    const onAnswer = (reply: Reply | Failure, instance: number) => {
+      const answer = select(reply, instance);
       if (answer !== undefined) answers.push(answer);
       awaited.delete(instance);
       const skipsOthers =
@@ -90,7 +97,7 @@ function extraWaitMs(
   {
     ttlMs,
     maxReplyWaitMs = Number.POSITIVE_INFINITY,
-  }: Pick<BroadcastRequest<unknown>, 'ttlMs' | 'maxReplyWaitMs'>,
+  }: Pick<BroadcastRequest<ScriptReply, unknown>, 'ttlMs' | 'maxReplyWaitMs'>,
 ): number {
   const leftMs = Math.max(maxReplyWaitMs - instanceTimeoutOf(settings, ttlMs), MIN_EXTRA_WAIT_MS);
   return Math.min(replyTimeoutMs(settings, 0), ttlMs, leftMs);

@@ -1,12 +1,17 @@
 /** Sends a query that a quorum must answer, and keeps track of why instances have failed to. */
+
 import { isQuorum } from '../core/quorum.ts';
-import { parseVote, type Vote } from '../core/vote.ts';
+import { toVote, type Vote } from '../core/vote.ts';
 import { LockUnavailable, type Verdict } from '../error.ts';
-import { askAll, type BroadcastRequest } from './ask-all.ts';
-import type { QuorumContext } from './quorum-context.ts';
+import { type Failure, type ScriptReply, unexpectedReplyError } from '../message/answer.ts';
+import type { Quarantined } from '../script/acquire.ts';
+import { askAll, type BroadcastRequest, type QueryCollaborators } from './ask-all.ts';
 import { verdictOf } from './verdict.ts';
 
-export interface Query<Answer> extends Omit<BroadcastRequest<Answer>, 'ttlMs' | 'isEnough'> {
+export interface Query<Reply extends ScriptReply, Answer>
+  extends Omit<BroadcastRequest<Reply | Quarantined, Answer>, 'ttlMs' | 'isEnough' | 'select'> {
+  /** Returns what the caller needs of a reply, or undefined if it is invalid. An error or a grace period is a failure anyway. */
+  readonly select: (reply: Reply, instance: number) => Answer | undefined;
   /** The TTL from which the timeout is derived. The default is `maxTtlMs`. */
   readonly ttlMs?: number;
   /**
@@ -23,16 +28,16 @@ export interface QueryResult<Answer> {
 }
 
 /** A query about one resource. */
-export interface QuorumRequest<Answer> extends Query<Answer> {
+export interface QuorumRequest<Reply extends ScriptReply, Answer> extends Query<Reply, Answer> {
   readonly resource: string;
   /** The verb that names the failed action in the error message, if there is no quorum. */
   readonly action: string;
 }
 
 /** Never rejects. */
-export async function runQuery<Answer>(
-  context: QuorumContext,
-  query: Query<Answer>,
+export async function runQuery<Reply extends ScriptReply, Answer>(
+  context: QueryCollaborators,
+  query: Query<Reply, Answer>,
 ): Promise<QueryResult<Answer>> {
   const { allInstances, quorum, settings } = context;
   const answered = new Set<number>();
@@ -41,9 +46,11 @@ export async function runQuery<Answer>(
   const answers = await askAll(context, {
     ...query,
     ttlMs: query.ttlMs ?? settings.maxTtlMs,
-    parse: (reply, instance) => {
-      const answer = query.parse(reply, instance);
-      if (answer === undefined) errors.set(instance, parseVote(reply));
+    select: (reply, instance) => {
+      const answer = isUnable(reply) ? undefined : query.select(reply, instance);
+      if (isUnable(reply)) errors.set(instance, toVote(reply));
+      else if (answer === undefined)
+        errors.set(instance, { kind: 'down', cause: unexpectedReplyError(reply) });
       else answered.add(instance);
       return answer;
     },
@@ -57,9 +64,9 @@ export async function runQuery<Answer>(
 }
 
 /** @throws LockUnavailable if fewer than a quorum give a valid answer */
-export async function askQuorum<Answer>(
-  context: QuorumContext,
-  { resource, action, ...query }: QuorumRequest<Answer>,
+export async function askQuorum<Reply extends ScriptReply, Answer>(
+  context: QueryCollaborators,
+  { resource, action, ...query }: QuorumRequest<Reply, Answer>,
 ): Promise<readonly Answer[]> {
   const quorum = context.quorum.votes;
   const { answers, failures } = await runQuery(context, query);
@@ -77,8 +84,12 @@ export async function askQuorum<Answer>(
 
 /** An instance without a vote, as after a query that it has answered, has the public verdict `unanswered`. */
 export function toVerdicts(
-  { batchers }: QuorumContext,
+  { batchers }: QueryCollaborators,
   votes: readonly (Vote | Verdict | undefined)[],
 ): readonly Verdict[] {
   return batchers.map(({ instance }, index) => verdictOf(instance, votes[index] ?? { kind: 'unanswered' }));
+}
+
+function isUnable(reply: ScriptReply): reply is Failure | Quarantined {
+  return reply.kind === 'down' || reply.kind === 'quarantined';
 }

@@ -2,11 +2,10 @@
 
 import { isQuorum, type Quorum } from '../core/quorum.ts';
 import { extractLabel } from '../failure/blocking-holder.ts';
-import { findField, findNumber, hasKeyword } from '../message/answer.ts';
 import type { ResourceKeys } from '../message/key.ts';
-import { holderQueryRequest } from '../message/request.ts';
+import { type PeekReply, peekRequest } from '../script/peek.ts';
+import type { QueryCollaborators } from './ask-all.ts';
 import { askQuorum } from './ask-quorum.ts';
-import type { QuorumContext } from './quorum-context.ts';
 
 /** The holder of a lock, as {@link Redlock.inspect} found it. The lock may have changed hands since. */
 export interface LockHolder {
@@ -32,14 +31,14 @@ export type HolderReport = (LockHolder & { readonly value: string }) | 'free';
 
 /** @throws LockUnavailable if no quorum answers */
 export async function findPossibleHolders(
-  context: QuorumContext,
+  context: QueryCollaborators,
   keys: ResourceKeys,
 ): Promise<readonly Exclude<HolderReport, 'free'>[]> {
   const sightings = await askQuorum(context, {
     resource: keys.resource,
     action: 'inspect',
-    request: holderQueryRequest(keys),
-    parse: parseHolderReport,
+    request: peekRequest(keys),
+    select: toHolderReport,
   });
   return listPossibleHolders(sightings, context.quorum);
 }
@@ -65,14 +64,9 @@ export function listPossibleHolders(
     }));
 }
 
-export function parseHolderReport(answer: unknown): HolderReport | undefined {
-  if (!hasKeyword(answer, 'holder')) return hasKeyword(answer, 'free') ? 'free' : undefined;
-  const [value, leftMs] = [findField(answer, 'value') ?? '', findNumber(answer, 'left_ms')];
-  return {
-    value,
-    label: extractLabel(value),
-    token: findNumber(answer, 'token'),
-    remainingMs: leftMs < 0 ? Number.POSITIVE_INFINITY : leftMs,
-    readers: findNumber(answer, 'readers'),
-  };
+export function toHolderReport(reply: PeekReply): HolderReport {
+  if (reply.kind === 'free') return 'free';
+  const { value, token, leftMs, readers } = reply;
+  const remainingMs = leftMs < 0 ? Number.POSITIVE_INFINITY : leftMs;
+  return { value, label: extractLabel(value), token, remainingMs, readers };
 }

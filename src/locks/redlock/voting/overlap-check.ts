@@ -7,34 +7,20 @@
  * A server loses its identity with its data. So another list only counts if it was made while this client saw no change, which
  * also excludes the lists of past deployments.
  */
+
 import type { World } from '../../../base/world.ts';
 import type { Quorum } from '../core/quorum.ts';
-import { holderValueIn } from '../core/vote.ts';
+import type { LeaseReply } from '../core/vote.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
 import { warnOfDuplicateServer, warnOfOtherServers } from '../instance/warning.ts';
-import { findField, findNumber, hasKeyword } from '../message/answer.ts';
+import type { Failure } from '../message/answer.ts';
 import { isSingleServerValue } from '../message/lock-value.ts';
-import type { Request } from '../message/request.ts';
 import { isSimulation } from '../scheduling/async-context.ts';
+import { type IdentityReply, identifyRequest, type ServerList } from '../script/identify.ts';
 
 /** The interval doubles after each survey. A Redlock that only lives for one short request sends none. */
 const FIRST_INTERVAL_MS = 500;
 const MAX_INTERVAL_MS = 30_000;
-
-/** A client's servers, as it stores them on one of them. */
-interface ServerList {
-  /** The earliest time at which the identities can have been read, by that server's clock. */
-  readonly readAtMs: number;
-  readonly mayBeSilent: number;
-  readonly identities: readonly string[];
-}
-
-interface IdentityReply {
-  readonly identity: string;
-  readonly serverTimeMs: number;
-  readonly previousRequestName: string;
-  readonly list: ServerList | undefined;
-}
 
 interface Survey {
   readonly replies: readonly IdentityReply[];
@@ -63,13 +49,13 @@ export class OverlapCheck {
     this.#params = params;
   }
 
-  /** Called with each answer in a round. @param askedAtMs the start of that round, on the monotonic clock */
-  onAnswer(answer: unknown, instance: number, askedAtMs: number): void {
+  /** Called with each reply in a round. @param askedAtMs the start of that round, on the monotonic clock */
+  onReply(reply: LeaseReply | Failure, instance: number, askedAtMs: number): void {
     const { batchers, quorum, prefix, world } = this.#params;
     // A survey would change the schedules that replay codes refer to.
     if (isSimulation(world)) return;
     // A single server's client may share the prefix with a quorum, so it only matters if both want the same lock.
-    const holder = holderValueIn(answer);
+    const holder = reply.kind === 'held' ? reply.holder : undefined;
     if (holder !== undefined && quorum.mayBeSilent > 0 && isSingleServerValue(holder))
       warnOfOtherServers(prefix, `locks the same names on ${batchers[instance]!.instance.name} alone`);
     this.#dueAtMs ??= askedAtMs + this.#intervalMs;
@@ -93,7 +79,10 @@ export class OverlapCheck {
     const replies = await Promise.all(
       batchers.map((batcher, index) => {
         const request = identifyRequest(requestNames[index]!, this.#ownListFor(index));
-        return new Promise((resolve) => batcher.send(request, resolve)).then(parseIdentityReply);
+        const replied = new Promise<IdentityReply | Failure | { kind: 'paused' }>((resolve) =>
+          batcher.send(request, resolve),
+        );
+        return replied.then((reply) => (reply.kind === 'identified' ? reply : undefined));
       }),
     );
     // Equal identities wouldn't prove a duplicate, because a server may have been cloned from another.
@@ -144,23 +133,4 @@ export class OverlapCheck {
 /** A sharded server has no single record, and a request to one that is down would wait in its client's queue, and delay `quit`. */
 function canBeSurveyed({ isSharded, health, instance }: RequestBatcher): boolean {
   return !(isSharded || health.isStalled || health.isReconnecting || instance.isClosed?.() === true);
-}
-
-export function identifyRequest(name: string, list: ServerList | undefined): Request {
-  const encoded =
-    list === undefined ? 'none' : [list.readAtMs, list.mayBeSilent, ...list.identities].join(',');
-  return { script: 'identify', keys: [], args: [name, encoded] };
-}
-
-function parseIdentityReply(answer: unknown): IdentityReply | undefined {
-  if (!hasKeyword(answer, 'identified')) return undefined;
-  const [identity, previousRequestName] = [
-    findField(answer, 'identity') ?? '',
-    findField(answer, 'previous_request') ?? '',
-  ];
-  const [readAtMs, mayBeSilent, ...identities] = (findField(answer, 'list') ?? '').split(',');
-  const list = identities.includes(identity)
-    ? { readAtMs: Number(readAtMs), mayBeSilent: Number(mayBeSilent), identities }
-    : undefined;
-  return { identity, serverTimeMs: findNumber(answer, 'now_ms'), previousRequestName, list };
 }

@@ -4,21 +4,27 @@
  * If an instance grants the lock too late to be used, that grant must be released too. If a release is already in
  * flight to that instance, a new one is sent only if the one in flight fails or times out.
  */
+
 import { blocksQuorum } from '../core/quorum.ts';
-import { countReleased } from '../failure/release-verdict.ts';
-import { type Claim, type Request, releaseRequest } from '../message/request.ts';
+import type { ReplyListener } from '../instance/request-batcher.ts';
+import type { Failure } from '../message/answer.ts';
+import { countReleased, type ReleaseReply } from '../message/release-reply.ts';
+import type { Claim, Request } from '../message/request.ts';
 import { instanceTimeoutOf } from '../option.ts';
 import type { TimedOperation } from '../scheduling/shared-timer.ts';
+import { releaseRequest } from '../script/release.ts';
 import type { QuorumContext } from './quorum-context.ts';
+
+type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'batchers' | 'sharedTimer'>;
 
 export class PendingReleases {
   /** Whether the request to acquire the lock was sent twice, in which case the duplicate may arrive after a release. */
   wasAcquireResent = false;
   /** The request that undoes an unused grant, if that isn't a plain release. */
-  undoRequest: Request | undefined;
+  undoRequest: Request<ReleaseReply> | undefined;
   /** The instances that were sent a release besides the holder's own, which it can overtake. */
   readonly extraReleases: number[] = [];
-  readonly #context: QuorumContext;
+  readonly #context: Collaborators;
   readonly #claim: Claim;
   readonly #ttlMs: number;
   /** For each instance, the time at which its unanswered release request was sent, or undefined if there is none. */
@@ -30,7 +36,7 @@ export class PendingReleases {
   readonly #retryTimeouts: (TimedOperation | undefined)[] = [];
   #onQuorumAnswered: (() => void) | undefined;
 
-  constructor(context: QuorumContext, claim: Claim, ttlMs: number, undo?: Request) {
+  constructor(context: Collaborators, claim: Claim, ttlMs: number, undo?: Request<ReleaseReply>) {
     this.undoRequest = undo;
     this.#context = context;
     this.#claim = claim;
@@ -51,14 +57,14 @@ export class PendingReleases {
   }
 
   /** Sends a release of the claim to one instance. */
-  send(instance: number, request: Request, listener?: (answer: unknown, instance: number) => void): void {
+  send(instance: number, request: Request<ReleaseReply>, listener?: ReplyListener<ReleaseReply>): void {
     this.#sentAtMs[instance] = this.#context.settings.world.monotonicMs();
-    this.#context.batchers[instance]?.send(request, (answer) => {
+    this.#context.batchers[instance]?.send(request, (reply) => {
       this.#sentAtMs[instance] = undefined;
       const hasLateGrant = this.#cancelRetryTimeout(instance);
-      if (this.#needsAnotherRelease(answer, hasLateGrant)) this.releaseUnusedGrant(instance);
+      if (this.#needsAnotherRelease(reply, hasLateGrant)) this.releaseUnusedGrant(instance);
       if (this.#onQuorumAnswered !== undefined && this.isAnsweredByQuorum) this.#onQuorumAnswered();
-      listener?.(answer, instance);
+      listener?.(reply, instance);
     });
   }
 
@@ -71,9 +77,9 @@ export class PendingReleases {
     return true;
   }
 
-  #needsAnotherRelease(answer: unknown, hasLateGrant: boolean): boolean {
+  #needsAnotherRelease(reply: ReleaseReply | Failure, hasLateGrant: boolean): boolean {
     if (!hasLateGrant && !this.wasAcquireResent) return false;
-    const released = countReleased(answer);
+    const released = countReleased(reply);
     if (released === undefined) return hasLateGrant;
     // A duplicate of the acquire request may still arrive and take the lock again. Only a release that doesn't find the
     // lock leaves a tombstone, which blocks it.

@@ -1,17 +1,25 @@
 /** Reads the records of all instances when one can't vote, and applies the steps of core/recovery-plan.ts. */
+
 import type { Timer } from '../../../base/world.ts';
 import {
-  admitArgsOf,
   hasNoRecord,
   hasUnchangedMarkers,
-  parseRecordState,
   planRecovery,
   type RecordState,
+  toRecordState,
 } from '../core/recovery-plan.ts';
 import type { Verdict } from '../error.ts';
+import type { Failure, ScriptReply } from '../message/answer.ts';
 import type { Request } from '../message/request.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
+import { admitRequest } from '../script/admit.ts';
+import { inspectRequest } from '../script/inspect.ts';
 import type { QuorumContext } from './quorum-context.ts';
+
+type Collaborators = Pick<
+  QuorumContext,
+  'settings' | 'quorum' | 'batchers' | 'cancellations' | 'restartPolicy'
+>;
 
 /** The average pause before the records are read again, if the last read changed nothing. */
 const RECORD_POLL_INTERVAL_MS = 250;
@@ -36,13 +44,13 @@ interface RecordRecoveryState {
 type RecoveryVote = Verdict | RecordState;
 
 export class Recovery {
-  readonly #context: QuorumContext;
+  readonly #context: Collaborators;
   readonly #stateByRecord = new Map<string, RecordRecoveryState>();
   /** Each ends the wait for one unanswered request. */
   readonly #waits = new Set<() => void>();
   #isStopped = false;
 
-  constructor(context: QuorumContext) {
+  constructor(context: Collaborators) {
     this.#context = context;
   }
 
@@ -113,9 +121,8 @@ export class Recovery {
     if (batchers.length === 1 || restartPolicy.mode === 'nothing' || batcher.isSharded) return;
     if (!batchers.some(({ isUsed }) => isUsed)) return;
     const key = batcher.restartRecordKeyFor('');
-    const args = [settings.world.randomName(NONCE_BYTES)];
-    batcher.send({ script: 'inspect', keys: [], args, firstKey: key }, (answer) => {
-      const state = parseRecordState(answer);
+    batcher.send(inspectRequest(key, settings.world.randomName(NONCE_BYTES)), (reply) => {
+      const state = toRecordState(reply);
       if (hasNoRecord(state)) void this.recover([state], key);
     });
   }
@@ -168,7 +175,9 @@ export class Recovery {
         return vote?.kind === 'unrecovered' ? vote.untilMs : undefined;
       },
     });
-    await Promise.all(steps.map((step) => this.#sendRequest(step.instance, key, 'admit', admitArgsOf(step))));
+    await Promise.all(
+      steps.map((step) => this.#sendRequest(step.instance, key, (record) => admitRequest(record, step))),
+    );
     if (steps.some(({ step }) => step === 'quarantine')) this.rejoinAfter(key, restartPolicy.graceMs);
     // Another client may have initialised the instance meanwhile, in which case a retry is worthwhile too.
     const hasBegun = states.some(
@@ -188,7 +197,9 @@ export class Recovery {
     const states = new Array<RecordState>(batchers.length).fill({ kind: 'silent' });
     let onRecord = () => {};
     const readings = batchers.map(async (_, i) => {
-      const state = parseRecordState(await this.#sendRequest(i, key, 'inspect', [`${nonce}.${i}`]));
+      const state = toRecordState(
+        await this.#sendRequest(i, key, (record) => inspectRequest(record, `${nonce}.${i}`)),
+      );
       states[i] = state;
       if (state.kind === 'voting') onRecord();
     });
@@ -212,23 +223,22 @@ export class Recovery {
   }
 
   /** Sends one request; resolves to undefined if there is no answer in time. */
-  #sendRequest(
+  #sendRequest<Reply extends ScriptReply>(
     instance: number,
     key: string,
-    script: 'inspect' | 'admit',
-    args: readonly string[],
-  ): Promise<unknown> {
+    build: (record: string) => Request<Reply>,
+  ): Promise<Reply | Failure | undefined> {
     const { batchers, settings } = this.#context;
     if (this.#isStopped) return Promise.resolve(undefined);
     const batcher = batchers[instance]!;
-    const request: Request = { script, keys: [], args, firstKey: batcher.restartRecordKeyFor(key) };
+    const request = build(batcher.restartRecordKeyFor(key));
     return new Promise((resolve) => {
       const isDown = batcher.instance.connectionError?.() !== undefined;
       const afterMs = isDown ? instanceTimeoutOf(settings, settings.maxTtlMs) : replyTimeoutMs(settings, 0);
-      const endWait = (answer?: unknown) => {
+      const endWait = (reply?: Reply | Failure) => {
         timer.cancel();
         this.#waits.delete(endWait);
-        resolve(answer);
+        resolve(reply);
       };
       const timer = settings.world.setTimer(() => endWait(), afterMs, { keepsAlive: true });
       this.#waits.add(endWait);

@@ -2,12 +2,13 @@
  * Finds out whether a holder or an outage has kept a caller from its lock. The caller's own last round doesn't always say: it
  * may be old, or the caller may have waited in a queue without ever asking.
  */
+
 import { isQuorum } from '../core/quorum.ts';
 import { isHealthyVerdict, type Verdict } from '../error.ts';
 import { parseHolder } from '../failure/blocking-holder.ts';
-import { holderQueryRequest } from '../message/request.ts';
+import { peekRequest } from '../script/peek.ts';
 import { runQuery, toVerdicts } from '../voting/ask-quorum.ts';
-import { listPossibleHolders, parseHolderReport } from '../voting/holder-query.ts';
+import { listPossibleHolders, toHolderReport } from '../voting/holder-query.ts';
 import type { Blocker, Caller } from './caller.ts';
 import type { TurnHolder } from './local-queue.ts';
 
@@ -31,8 +32,8 @@ export async function askForBlocker(caller: Caller, ahead: TurnHolder | undefine
   const keys = caller.keys[0]!;
   const askedAtMs = context.settings.world.monotonicMs();
   const { answers, failures } = await runQuery(context, {
-    request: holderQueryRequest(keys),
-    parse: parseHolderReport,
+    request: peekRequest(keys),
+    select: toHolderReport,
     cancellation,
     awaitsSlowReplies: false,
   });

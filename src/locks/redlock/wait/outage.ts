@@ -12,6 +12,8 @@ import { sleep, type Waker } from '../scheduling/sleep.ts';
 import { areClientsReconnecting, type QuorumContext } from '../voting/quorum-context.ts';
 import { MAX_POLL_INTERVAL_MS } from './retry.ts';
 
+type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'batchers'>;
+
 /** A grace period is polled at most this often, to notice an operator who ends it. */
 const MIN_GRACE_POLL_INTERVAL_MS = 100;
 
@@ -27,14 +29,14 @@ export interface WaitLimits {
 }
 
 export class Outage implements Waker {
-  readonly #context: QuorumContext;
+  readonly #context: Collaborators;
   readonly #wakers = new Set<() => void>();
   #graceEndsAtMs = Number.NEGATIVE_INFINITY;
   #gracePolledAtMs = Number.NEGATIVE_INFINITY;
   /** When a call was last seen waiting in an outage that has been reported. */
   #reportedUntilMs: number | undefined;
 
-  constructor(context: QuorumContext) {
+  constructor(context: Collaborators) {
     this.#context = context;
   }
 

@@ -13,6 +13,8 @@ import type { Cancellation } from '../scheduling/cancellation.ts';
 import { sleep } from '../scheduling/sleep.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 
+type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'batchers' | 'profile' | 'restartPolicy'>;
+
 /** A call without its own limit waits out any grace period that has at most this much time left. */
 export const MAX_GRACE_WAIT_MS = 30_000;
 /** A longer precaution comes from `maxTtlMs`, and is polled in case an operator ends it. */
@@ -48,18 +50,21 @@ const EXPLANATIONS: Partial<Record<QuarantineReason, Explanation>> = {
 };
 
 /** Returns the time until a precaution and the recovery after it have ended, or 0 if no precaution keeps a quorum from granting. */
-export function precautionLeftMs(verdicts: readonly Verdict[], { quorum }: QuorumContext): number {
+export function precautionLeftMs(
+  verdicts: readonly Verdict[],
+  { quorum }: Pick<Collaborators, 'quorum'>,
+): number {
   const isPrecaution = (each: Verdict) => each.kind === 'unrecovered' || findExplanation(each) !== undefined;
   return verdicts.some(isPrecaution) ? pauseLeftMs(verdicts, quorum) : 0;
 }
 
 /** Returns how long a call without its own limit waits for precautions. That covers the longest one that these options cause. */
-export function maxPrecautionWaitMs({ restartPolicy }: QuorumContext): number {
+export function maxPrecautionWaitMs({ restartPolicy }: Pick<Collaborators, 'restartPolicy'>): number {
   return restartPolicy.graceMs + MAX_GRACE_WAIT_MS;
 }
 
 /** Prints one line if a precaution has refused a round. */
-export function explainPrecaution(verdicts: readonly Verdict[], context: QuorumContext): void {
+export function explainPrecaution(verdicts: readonly Verdict[], context: Collaborators): void {
   const { batchers, quorum, restartPolicy, settings, profile } = context;
   const explanation = verdicts.map(findExplanation).find(Boolean);
   if (explanation === undefined || graceLeftMs(verdicts, quorum) === 0 || isSimulation(settings.world))
@@ -74,7 +79,7 @@ export function explainPrecaution(verdicts: readonly Verdict[], context: QuorumC
 
 /** Repeats an attempt for as long as a precaution refuses it. A `waitMs` of the Redlock limits that. */
 export async function waitOutPrecautions<T>(
-  context: QuorumContext,
+  context: Collaborators,
   attempt: () => Promise<T>,
   getCancellation: () => Cancellation,
 ): Promise<T> {

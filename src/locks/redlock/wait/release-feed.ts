@@ -2,13 +2,16 @@
  * The subscriptions through which waiting callers hear of releases. A channel stays open for a while after its last
  * listener, so that callers who compete often don't have to subscribe each time.
  */
+
 import type { Timer } from '../../../base/world.ts';
-import { isUnsubscribedAnswer } from '../core/vote.ts';
-import type { AnswerListener } from '../instance/request-batcher.ts';
+import type { LeaseReply } from '../core/vote.ts';
+import type { ReplyListener } from '../instance/request-batcher.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import { sleep, wakerOf } from '../scheduling/sleep.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 import { type ChannelListener, ReleaseChannel } from './release-channel.ts';
+
+type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'batchers' | 'allInstances'>;
 
 const IDLE_CHANNEL_TIMEOUT_MS = 5_000;
 /**
@@ -36,7 +39,7 @@ export interface Subscription {
 }
 
 export class ReleaseFeed {
-  readonly #context: QuorumContext;
+  readonly #context: Collaborators;
   readonly #channels = new Map<string, ReleaseChannel>();
   readonly #closeTimers = new Map<string, Timer>();
   /**
@@ -47,7 +50,7 @@ export class ReleaseFeed {
   /** The last time that each instance's subscriptions were moved, and how long to wait before the next. */
   readonly #lastMoves = new Map<number, { readonly atMs: number; readonly pauseMs: number }>();
 
-  constructor(context: QuorumContext) {
+  constructor(context: Collaborators) {
     this.#context = context;
   }
 
@@ -122,10 +125,10 @@ export class ReleaseFeed {
    * subscription but answers that it has no subscriber, the two have reached different servers, as after a planned
    * failover. The subscriptions then follow the requests.
    */
-  followRequest(inbox: string): AnswerListener {
+  followRequest(inbox: string): ReplyListener<LeaseReply> {
     const wasConfirmed = this.#context.allInstances.map((instance) => this.isOpenOn(inbox, instance));
-    return (answer, instance) => {
-      const isUnheard = isUnsubscribedAnswer(answer);
+    return (reply, instance) => {
+      const isUnheard = reply.kind === 'held' && reply.isUnsubscribed;
       if (isUnheard && wasConfirmed[instance] && this.isOpenOn(inbox, instance))
         this.#moveSubscriptions(instance);
     };

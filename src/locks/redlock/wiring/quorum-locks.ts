@@ -5,17 +5,16 @@
 
 import type { Instance } from '../../../client/instance.ts';
 import type { Lock } from '../api/lock.ts';
-import { addCause, type LockCallback, runWhileHeld, startRenewal, withLockScope } from '../call/callback.ts';
-import { LockAcquirer } from '../call/lock-calls.ts';
+import { type LockCallback, withLockScope } from '../call/callback.ts';
+import { LockCalls } from '../call/lock-calls.ts';
 import { type LockRequest, parseRequest } from '../call/lock-request.ts';
 import type { Quorum } from '../core/quorum.ts';
-import { parseHandOver } from '../core/vote.ts';
 import { ignoreContention } from '../error.ts';
 import type { HeldLock } from '../hold/held-lock.ts';
-import type { Release } from '../hold/release.ts';
 import { parseTicket } from '../hold/ticket.ts';
 import { permitKeysOf, type ResourceKeys } from '../message/key.ts';
 import type { LockOptions, RedlockOptions } from '../option.ts';
+import { parseHandOver } from '../script/wait.ts';
 import { RunningWork } from '../shutdown/running-work.ts';
 import { type CloseOptions, Shutdown } from '../shutdown/shutdown.ts';
 import type { LockCounters } from '../telemetry/event-reporter.ts';
@@ -41,7 +40,7 @@ export class QuorumLocks {
   /** The runs of `runOnce` jobs whose callback is running, with or without its lock. */
   readonly runningJobs = new Set<string>();
   readonly #services: SharedServices;
-  readonly #acquirer: LockAcquirer;
+  readonly #calls: LockCalls;
   /** Stored in a field, because the instances only hold this listener weakly. */
   readonly #onClientClosed = () => {
     const { cancellations } = this.context;
@@ -63,7 +62,7 @@ export class QuorumLocks {
       {
         onReconnect: (instance) => this.#onReconnect(instance),
         onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
-        onEvictionEnabled: (instance) => this.#acquirer.registry.confirmAll(instance),
+        onEvictionEnabled: (instance) => this.#calls.registry.confirmAll(instance),
         isInUse: () => this.#isInUse(),
         onReachable: () => this.#services.outage.wakeAll(),
       },
@@ -82,7 +81,7 @@ export class QuorumLocks {
       graceEndsAtMs: Number.NEGATIVE_INFINITY,
     };
     this.shutdown = new Shutdown(this.#services, this.work);
-    this.#acquirer = new LockAcquirer(this.#services, this.work, this.shutdown);
+    this.#calls = new LockCalls(this.#services, this.work, this.shutdown);
   }
 
   get quorum(): Quorum {
@@ -108,14 +107,12 @@ export class QuorumLocks {
 
   /** @throws LockUnavailable if the lock isn't acquired in time */
   acquire(resources: string | readonly string[], options: LockOptions = {}): Promise<Lock> {
-    return new Promise((resolve) =>
-      this.#acquirer.acquire(parseRequest(this.context, resources, options), resolve),
-    );
+    return this.#calls.acquire(resources, options);
   }
 
   /** Like `acquire`, for arguments that have been validated. */
   acquireValidated(request: LockRequest): Promise<Lock> {
-    return this.#acquirer.acquireValidated(request);
+    return this.#calls.acquireValidated(request);
   }
 
   /** Makes one attempt. Resolves to undefined if someone else holds the lock. @throws LockUnavailable for an outage */
@@ -136,13 +133,12 @@ export class QuorumLocks {
     );
   }
 
-  /** Runs a callback under a lock, which is extended for as long as the callback takes. */
-  async using<T>(
+  using<T>(
     resources: string | readonly string[],
     options: LockOptions,
     callback: LockCallback<T>,
   ): Promise<T> {
-    return await this.#runWithLock(await this.acquire(resources, options), options, withLockScope(callback));
+    return this.#calls.using(resources, options, callback);
   }
 
   /** Like `using`, but skips the callback if someone else holds the lock. */
@@ -154,7 +150,7 @@ export class QuorumLocks {
     const lock = await this.tryAcquire(resources, options);
     return lock === undefined
       ? { ran: false }
-      : { ran: true, value: await this.#runWithLock(lock, options, withLockScope(callback)) };
+      : { ran: true, value: await this.#calls.runWithLock(lock, options, withLockScope(callback)) };
   }
 
   /** Like `using`, for a caller to which a taken lock is normal. */
@@ -165,7 +161,7 @@ export class QuorumLocks {
     campaignTerms: CampaignTerms,
   ): Promise<T> {
     const request = { ...parseRequest(this.context, name, options), isTry: true, ...campaignTerms };
-    return this.#runWithLock(await this.acquireValidated(request), options, term);
+    return this.#calls.runWithLock(await this.acquireValidated(request), options, term);
   }
 
   /** Takes over a transferred lock. @throws LockLost if it has expired, or has been adopted before */
@@ -176,14 +172,14 @@ export class QuorumLocks {
     const request = parseRequest(this.context, ticket.resources, { ...options, ttlMs });
     const { prefix, resources, slot } = ticket;
     this.shutdown.assertAdmitted(resources);
-    this.#acquirer.renewIdIfIdle();
+    this.#calls.renewIdIfIdle();
     const keys = slot === undefined ? request.keys : [permitKeysOf(prefix, resources[0]!, slot)];
-    return this.#acquirer.runGeneralPath({ ...request, keys, transferTicket: ticket });
+    return this.#calls.runGeneralPath({ ...request, keys, transferTicket: ticket });
   }
 
   /** Adopts a lock, and then runs a callback under it as `using` does. */
   async usingAdopted<T>(text: string, options: LockOptions, callback: LockCallback<T>): Promise<T> {
-    return this.#runWithLock(
+    return this.#calls.runWithLock(
       await this.adopt(text, { ...options, renew: false }),
       { renew: false },
       withLockScope(callback),
@@ -194,43 +190,8 @@ export class QuorumLocks {
     return this.shutdown.close(options);
   }
 
-  /** Runs a callback under a lock, renews the lock meanwhile, and releases it afterwards. */
-  async #runWithLock<T>(lock: Lock, options: LockOptions, callback: (lock: Lock) => Promise<T>): Promise<T> {
-    const { renew } = this.context.settings;
-    const { held } = lock;
-    if (options.reentrant === true && !lock.isNested) this.#acquirer.reentrantLocks.add(lock, options);
-    const link = this.work.addCallback(held);
-    const stop = (options.renew ?? renew) && !lock.isNested ? undefined : startRenewal(held);
-    let outcome: { readonly result: T } | { readonly error: unknown };
-    try {
-      outcome = { result: await runWhileHeld(lock, () => (link.value.result = callback(lock))) };
-    } catch (error) {
-      outcome = { error };
-    }
-    stop?.();
-    const isUnconfirmed = held.state === 'held' && held.trustedMs < 1;
-    let release: Release | undefined;
-    try {
-      // Work may still be running under an abandoned lock, even after its callback: a nested `using` stops waiting for its own.
-      if (held.state !== 'abandoned') release = await (lock.isNested ? lock : held).release();
-    } finally {
-      this.work.removeCallback(link);
-    }
-    // The race explorer conceals a loss through `wasHeld`.
-    const takeover =
-      release?.wasHeld === false
-        ? (held.takeover ?? (isUnconfirmed ? held.lossRecord?.loss : undefined))
-        : undefined;
-    if ('error' in outcome) {
-      if (takeover !== undefined) addCause(outcome.error, takeover);
-      throw outcome.error;
-    }
-    if (takeover !== undefined) throw takeover;
-    return outcome.result;
-  }
-
   #onReconnect(instance: number): void {
-    this.#acquirer.registry.onReconnect(instance);
+    this.#calls.registry.onReconnect(instance);
     this.#services.outage.wakeAll();
     this.#services.recovery.onReconnect(instance);
     this.context.overlapCheck?.onReconnect();

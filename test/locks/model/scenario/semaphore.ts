@@ -12,6 +12,15 @@ export const SEMAPHORES = {
     small: [2, 1, 0, 0],
     large: [2, 1, 1, 1],
   },
+  'semaphore, a sample of the permits': {
+    clients: 3,
+    limit: 1,
+    setup: [...WARM, permit('c1')],
+    moves: ['try permit', 'acquire permit', 'release', 'cancel', 'restart older', 'wait for a deadline'],
+    goals: ['permit', 'cleanup'],
+    small: [2, 1, 0, 0],
+    large: [2, 1, 1, 1],
+  },
   'semaphore, waiting': {
     clients: 3,
     setup: [...WARM, permit('c1'), permit('c2')],

@@ -1,4 +1,5 @@
 /** The requests of a lock that has been won. */
+
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { Ballot, type BallotRules } from '../../../../src/locks/redlock/core/ballot.ts';
@@ -6,13 +7,13 @@ import { Holder } from '../../../../src/locks/redlock/core/holder-requests.ts';
 import { quorumOf } from '../../../../src/locks/redlock/core/quorum.ts';
 import { keysOf } from '../../../../src/locks/redlock/message/key.ts';
 import { LockValues } from '../../../../src/locks/redlock/message/lock-value.ts';
-import {
-  acquireRequest,
-  type LeaseRequest,
-  releaseRequest,
-} from '../../../../src/locks/redlock/message/request.ts';
+import type { LeaseRequest } from '../../../../src/locks/redlock/message/request.ts';
+import { acquireRequest } from '../../../../src/locks/redlock/script/acquire.ts';
+import { releaseRequest } from '../../../../src/locks/redlock/script/release.ts';
 
 const SERVER = { mayEvict: false, restartRecordKeyFor: () => 'lock:record' };
+const contested = (why: string) => ({ kind: 'contested', graceEnd: '900', why }) as const;
+const down = (message: string) => ({ kind: 'down', cause: new Error(message) }) as const;
 
 function fixture(servers: number) {
   const world = new ManualWorld();
@@ -43,7 +44,7 @@ describe.each(ENDS)('a lock that %s', (_, end) => {
     const all = fixture(3);
     const { holder } = all;
     const extension = all.win(holder.extension(5_000, false));
-    expect([holder.confirmation()?.script, holder.copy()?.script]).toEqual(['extend', 'join']);
+    expect([holder.confirmation()?.script.name, holder.copy()?.script.name]).toEqual(['extend', 'join']);
     end(all);
     expect([holder.confirmation(), holder.copy(), holder.deadline.extend(extension)]).toEqual([
       undefined,
@@ -64,7 +65,7 @@ describe.each(ENDS)('a lock that %s', (_, end) => {
     const all = fixture(3);
     const confirmation = all.holder.confirmation();
     end(all);
-    expect(confirmation?.fallback?.(['contested', '900', 'restarted'], SERVER)).toBeUndefined();
+    expect(confirmation?.fallback?.(contested('restarted'), SERVER)).toBeUndefined();
   });
 });
 
@@ -76,12 +77,12 @@ it.each([
 ])(
   'on %i servers, a holder that is contested after "%s" insists on the grace period %s',
   (servers, why, insistsOn) => {
-    const answer = ['contested', 'until_ms=900', `why=${why}`];
+    const answer = contested(why);
     const { holder } = fixture(servers);
     for (const request of [
       holder.confirmation(),
       holder.extension(1_000, false),
-      holder.extension(1_000, true).fallback?.(['lost'], SERVER),
+      holder.extension(1_000, true).fallback?.({ kind: 'lost', graceEnd: undefined, why: undefined }, SERVER),
     ]) {
       const repeated = request?.fallback?.(answer, SERVER);
       expect([repeated?.args.at(-1), repeated?.fallback?.(answer, SERVER)]).toEqual([insistsOn, undefined]);
@@ -132,10 +133,8 @@ it.each([
 it("a release during a slot migration falls back to a request for the lock's key alone", () => {
   const { claim } = fixture(1).ask();
   const { fallback } = releaseRequest(claim, 'waiters', 1_000);
-  expect(
-    fallback?.(new Error('TRYAGAIN Multiple keys request during rehashing of slot'), SERVER),
-  ).toMatchObject({
-    script: 'touch',
+  expect(fallback?.(down('TRYAGAIN Multiple keys request during rehashing of slot'), SERVER)).toMatchObject({
+    script: { name: 'touch' },
   });
-  expect(fallback?.(new Error('ECONNRESET'), SERVER)).toBeUndefined();
+  expect(fallback?.(down('ECONNRESET'), SERVER)).toBeUndefined();
 });

@@ -13,7 +13,7 @@ const scripts = loadScripts();
 /** A broken raise.lua that doesn't check whether the caller still holds the lock. */
 const UNCHECKED_RAISE = createScript(
   'raise',
-  scripts.raise.source.replace('= holds(KEYS[i], value)', '= true'),
+  scripts.raise.source.replace('= holds(KEYS[i], value, record.is_plain)', '= true'),
 );
 
 /** Larger than a client's first token hint, which comes from its clock. */

@@ -1,6 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import { MAX_TOKEN, parseExtensionVote, parseVote } from '../../../../src/locks/redlock/core/vote.ts';
+import type { LeaseReply } from '../../../../src/locks/redlock/core/vote.ts';
+import { MAX_TOKEN, toVote } from '../../../../src/locks/redlock/core/vote.ts';
 import { describeVote } from '../../../../src/locks/redlock/failure/describe-vote.ts';
+import { parseReplies } from '../../../../src/locks/redlock/message/answer.ts';
+import type { NewValue } from '../../../../src/locks/redlock/message/lock-value.ts';
+import type { Request } from '../../../../src/locks/redlock/message/request.ts';
+import { acquireRequest } from '../../../../src/locks/redlock/script/acquire.ts';
+import { extendRequest } from '../../../../src/locks/redlock/script/extend.ts';
+
+const CLAIM = { resources: [], value: 'me' as NewValue };
+const voteFor = (request: Request<LeaseReply>) => (answer: unknown) => {
+  const result = answer instanceof Error ? answer : Array.isArray(answer) ? answer.join(' ') : String(answer);
+  return toVote(parseReplies([{ request }], result)[0]!);
+};
+const parseVote = voteFor(acquireRequest(CLAIM, 1_000, 0));
+const parseExtensionVote = voteFor(extendRequest(CLAIM, { ttlMs: 1_000, token: 1, action: 'extend' }));
 
 describe("parsing a lock script's answer as a vote", () => {
   it.each([
@@ -41,7 +55,6 @@ describe("parsing a lock script's answer as a vote", () => {
     [['maybe', 1]],
     [[['granted', 1]]],
     [{ granted: 1 }],
-    [10n],
   ])('treats the malformed answer %o as a server that is down', (answer) => {
     const vote = parseVote(answer);
     expect(vote.kind).toBe('down');

@@ -3,26 +3,30 @@ import { describe, expect, it } from 'vitest';
 import { RequestMerger } from '../../../../src/locks/redlock/instance/request-merger.ts';
 import { buildCallArguments } from '../../../../src/locks/redlock/message/head.ts';
 import type { Request } from '../../../../src/locks/redlock/message/request.ts';
+import { ACQUIRE, parseGrant } from '../../../../src/locks/redlock/script/acquire.ts';
+import { RELEASE } from '../../../../src/locks/redlock/script/release.ts';
 import { SEED } from '../../../support/seed.ts';
 
-const HEAD = { firstKey: 'record', args: ['head'] } as const;
-const part = (name: string, script: Request['script'] = 'acquire') => ({
-  request: { script, keys: [name], args: [`to ${name}`] },
+const HEAD = { keysFor: (record: string) => [record], args: ['head'] };
+const part = (name: string, script: Request['script'] = ACQUIRE) => ({
+  request: { script, keys: [name], args: [`to ${name}`], parse: parseGrant },
 });
 
 describe('the keys and arguments of a batched script call', () => {
   it("list the server's lock metadata key, the common arguments, and then each request", () => {
     const argv = buildCallArguments(new RequestMerger().merge([part('a'), part('b')]), HEAD, 'record', 7);
     expect(argv).toEqual({
-      callPrefix: HEAD,
+      head: HEAD,
       tag: 7,
       keys: ['record', 'a', 'b'],
       args: ['head', 'to a', 'to b', '7'],
     });
-    expect(buildCallArguments(part('a').request, { args: [] }, 'record', 7).keys).toEqual(['a']);
+    expect(buildCallArguments(part('a').request, { keysFor: () => [], args: [] }, 'record', 7).keys).toEqual([
+      'a',
+    ]);
     const { keys } = buildCallArguments(
       part('a').request,
-      { firstKey: 'record', witnessOf: (record) => `${record}:memory`, args: [] },
+      { keysFor: (record) => [record, `${record}:memory`], args: [] },
       'record',
       7,
     );
@@ -31,7 +35,7 @@ describe('the keys and arguments of a batched script call', () => {
 
   it('are built only once for instances that get the same requests', () => {
     const joiner = new RequestMerger();
-    const [a, b, c] = [part('a'), part('b'), part('c', 'release')];
+    const [a, b, c] = [part('a'), part('b'), part('c', RELEASE)];
     const first = joiner.merge([a, b]);
     const secondHalf = joiner.merge([b, b]);
     joiner.merge([c, c]);

@@ -1,6 +1,8 @@
 /** A grant that arrives too late to be used must be released, or it would block the lock until it expires. */
+
 import { describe, expect, it, vi } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
+import { parseReplies } from '../../../../src/locks/redlock/message/answer.ts';
 import { keysOf } from '../../../../src/locks/redlock/message/key.ts';
 import { resolveProfile } from '../../../../src/locks/redlock/voting/api-profile.ts';
 import { PendingReleases } from '../../../../src/locks/redlock/voting/pending-releases.ts';
@@ -24,16 +26,19 @@ function startRelease({ wasAcquireResent = false } = {}) {
   return {
     world,
     releases,
-    reply: (answer: unknown) => send.mock.lastCall?.[1](answer, 0),
+    reply: (result: string | Error) => {
+      const [request, listener] = send.mock.lastCall!;
+      listener(parseReplies([{ request }], result)[0]!, 0);
+    },
     sentCount: () => send.mock.calls.length,
   };
 }
 
 describe('a late grant while a release is in flight', () => {
   it.each([
-    { title: 'needs no second release if the first one succeeds', answer: 1, count: 1 },
+    { title: 'needs no second release if the first one succeeds', answer: 'released 1', count: 1 },
     { title: 'is released again if the connection fails', answer: new Error('ECONNRESET'), count: 2 },
-    { title: 'is released again if the script fails', answer: ['error', 'MISCONF'], count: 2 },
+    { title: 'is released again if the script fails', answer: 'broken WRONGTYPE', count: 2 },
   ])('$title', ({ answer, count }) => {
     const { world, releases, reply, sentCount } = startRelease();
     releases.releaseLateGrant(0);
@@ -57,7 +62,7 @@ describe('a late grant while a release is in flight', () => {
 
 it('a late grant is released at once if no release is in flight', () => {
   const { releases, reply, sentCount } = startRelease();
-  reply(0);
+  reply('released 0');
   releases.releaseLateGrant(0);
   expect(sentCount()).toBe(2);
 });
@@ -67,9 +72,9 @@ it.each([false, true])(
   (hasLateGrant) => {
     const { releases, reply, sentCount } = startRelease({ wasAcquireResent: true });
     if (hasLateGrant) releases.releaseLateGrant(0);
-    reply(1);
+    reply('released 1');
     expect(sentCount()).toBe(2);
-    reply(0);
+    reply('released 0');
     expect(sentCount()).toBe(2);
   },
 );

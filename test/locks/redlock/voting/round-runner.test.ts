@@ -1,4 +1,5 @@
 /** The fast path of a round, which only counts equal grants, must reach the same state as the reducer. */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
@@ -8,10 +9,10 @@ import {
   type RoundRule,
   stepRound,
 } from '../../../../src/locks/redlock/core/round.ts';
-import { parseVote } from '../../../../src/locks/redlock/core/vote.ts';
+import { toVote } from '../../../../src/locks/redlock/core/vote.ts';
 import { keysOf } from '../../../../src/locks/redlock/message/key.ts';
 import type { NewValue } from '../../../../src/locks/redlock/message/lock-value.ts';
-import { acquireRequest } from '../../../../src/locks/redlock/message/request.ts';
+import { acquireRequest, parseGrant } from '../../../../src/locks/redlock/script/acquire.ts';
 import { resolveProfile } from '../../../../src/locks/redlock/voting/api-profile.ts';
 import { buildContext } from '../../../../src/locks/redlock/voting/quorum-context.ts';
 import { RoundRunner } from '../../../../src/locks/redlock/voting/round-runner.ts';
@@ -65,7 +66,7 @@ function runReducer(asked: readonly number[], replies: readonly (readonly [numbe
     [round] = stepRound(round, {
       kind: 'vote',
       instance,
-      vote: parseVote(reply.split(' ')),
+      vote: toVote(parseGrant(reply.split(' '))!),
       elapsedMs: 0,
     });
   return round;

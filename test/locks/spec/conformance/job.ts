@@ -1,4 +1,5 @@
 /** Draws the requests of schedule.lua, and translates the specification's jobs to Redis keys. */
+import { scheduleRequest } from '../../../../src/locks/redlock/script/schedule.ts';
 import type { Entry } from '../../model/machine/server.ts';
 import * as spec from '../job.ts';
 import type { Resource, State } from '../state.ts';
@@ -40,13 +41,14 @@ export function drawJobRequest(draw: Draw): DrawnRequest {
   const { name, schedule, job } = resources[at]!;
   const [periodMs, dueAtMs] = [draw.pick(PERIODS_MS), schedule?.dueAtMs ?? nowMs];
   const id = draw.pick([...IDS, job?.attempt?.id ?? IDS[0]!]);
+  const [due, run] = keysOf(name);
+  const keys = { due: due!, run: run! };
   const create = (
-    args: readonly (string | number)[],
+    request: DrawnRequest['request'],
     apply: (...on: Parameters<typeof spec.forget>) => ReturnType<typeof spec.forget>,
-    keys: readonly string[] = keysOf(name),
   ): DrawnRequest => ({
     value: id,
-    request: { script: 'schedule', keys, args: args.map(String) },
+    request,
     apply: (server) => apply(server, server.resources[at]!),
   });
   switch (draw.pick(['read', 'read', 'read', 'claim', 'claim', 'claim', 'end', 'end', 'index', 'forget'])) {
@@ -54,7 +56,9 @@ export function drawJobRequest(draw: Draw): DrawnRequest {
       const slacksMs = [periodMs, job?.periodMs ?? 0, (schedule?.expiresAtMs ?? dueAtMs) - dueAtMs];
       const edgesMs = slacksMs.map((ms) => Math.floor(nowMs - dueAtMs + ms / 4));
       const [askedMs, waitedMs] = [draw.chance(0.15) ? 0 : periodMs, Math.max(0, draw.near([0, ...edgesMs]))];
-      return create(['read', askedMs, waitedMs], (...on) => spec.read(...on, askedMs, waitedMs));
+      return create(scheduleRequest(keys, 'read', { period_ms: askedMs, waited_ms: waitedMs }), (...on) =>
+        spec.read(...on, askedMs, waitedMs),
+      );
     }
     case 'claim': {
       const version = spec.versionOf(resources[at]!);
@@ -64,20 +68,31 @@ export function drawJobRequest(draw: Draw): DrawnRequest {
         dueAtMs: Math.max(0, draw.near([-1, dueAtMs, nowMs - periodMs, nowMs + 6_000, nowMs + 45_000])),
         retryUntilMs: draw.near([nowMs, nowMs + periodMs]),
       };
-      const args = ['claim', claim.seen, id, periodMs, claim.dueAtMs, claim.retryUntilMs];
-      return create(args, (...on) => spec.claim(...on, claim));
+      const args = {
+        seen: claim.seen,
+        id,
+        period_ms: periodMs,
+        due_ms: claim.dueAtMs,
+        until_ms: claim.retryUntilMs,
+      };
+      return create(scheduleRequest(keys, 'claim', args), (...on) => spec.claim(...on, claim));
     }
     case 'end': {
       const ending = { id, outcome: draw.pick(['succeeded', 'failed']), pauseMs: draw.pick([1, 10_000]) };
-      const keys = keysOf(name).slice(draw.pick([0, 1]));
-      return create(['end', ...Object.values(ending)], (...on) => spec.end(...on, ending), keys);
+      const request = scheduleRequest(draw.pick([keys, { run: keys.run }]), 'end', {
+        ...ending,
+        pause_ms: ending.pauseMs,
+      });
+      return create(request, (...on) => spec.end(...on, ending));
     }
     case 'index': {
       const keepMs = draw.pick([1, 7, 400, 150_000]);
-      return create(['index', name, keepMs], (...on) => spec.index(...on, keepMs), [INDEX]);
+      return create(scheduleRequest({ run: INDEX }, 'index', { name, keep_ms: keepMs }), (...on) =>
+        spec.index(...on, keepMs),
+      );
     }
     default:
-      return create(['forget'], spec.forget);
+      return create(scheduleRequest(keys, 'forget', {}), spec.forget);
   }
 }
 

@@ -1,9 +1,33 @@
 /** Draws a request of each kind, both for the specification and, through the client's own builders, for the scripts. */
 
-import { admitArgsOf } from '../../../../src/locks/redlock/core/recovery-plan.ts';
 import type { NewValue } from '../../../../src/locks/redlock/message/lock-value.ts';
-import * as build from '../../../../src/locks/redlock/message/request.ts';
-import { identifyRequest } from '../../../../src/locks/redlock/voting/overlap-check.ts';
+import { parseReleased } from '../../../../src/locks/redlock/message/release-reply.ts';
+import type { Request } from '../../../../src/locks/redlock/message/request.ts';
+import { acquireRequest } from '../../../../src/locks/redlock/script/acquire.ts';
+import { admitRequest } from '../../../../src/locks/redlock/script/admit.ts';
+import { adoptRequest, undoAdoptionRequest } from '../../../../src/locks/redlock/script/adopt.ts';
+import { extendRequest, parseExtended } from '../../../../src/locks/redlock/script/extend.ts';
+import { identifyRequest } from '../../../../src/locks/redlock/script/identify.ts';
+import { inspectRequest } from '../../../../src/locks/redlock/script/inspect.ts';
+import { joinRequest } from '../../../../src/locks/redlock/script/join.ts';
+import { peekRequest } from '../../../../src/locks/redlock/script/peek.ts';
+import { queueRequest } from '../../../../src/locks/redlock/script/queue.ts';
+import { raiseTokenRequest } from '../../../../src/locks/redlock/script/raise.ts';
+import { releaseRequest } from '../../../../src/locks/redlock/script/release.ts';
+import { scanRequest } from '../../../../src/locks/redlock/script/scan.ts';
+import { readLockRequest, shareRequest } from '../../../../src/locks/redlock/script/share.ts';
+import {
+  lockKeyOnlyExtendRequest,
+  lockKeyOnlyReleaseRequest,
+} from '../../../../src/locks/redlock/script/touch.ts';
+import { touchBackup as touchBackupRequest } from '../../../../src/locks/redlock/script/touch-backup.ts';
+import { unlockRequest } from '../../../../src/locks/redlock/script/unlock.ts';
+import {
+  leaveQueueRequest,
+  reservingPosition,
+  waitRequest,
+} from '../../../../src/locks/redlock/script/wait.ts';
+import { writerWaitingRequest } from '../../../../src/locks/redlock/script/want.ts';
 import { touchBackup } from '../backup.ts';
 import * as spec from '../lock.ts';
 import { line, scan } from '../queue.ts';
@@ -15,7 +39,7 @@ import { drawJobRequest } from './job.ts';
 
 export interface DrawnRequest {
   readonly value: string;
-  readonly request: build.Request;
+  readonly request: Request;
   readonly resourcesIn?: (server: Server) => readonly Resource[];
   readonly apply: (server: Server) => Reply;
 }
@@ -44,7 +68,7 @@ function drawClaim(draw: Draw, isPlain: boolean, knownShare: number, maxCount?: 
 
 type DrawnClaim = ReturnType<typeof drawClaim>;
 type Drawer = (draw: Draw, isPlain: boolean) => DrawnRequest | undefined;
-type Pair = readonly [build.Request, DrawnRequest['apply']];
+type Pair = readonly [Request, DrawnRequest['apply']];
 
 /** @param knownShare how often the request's value is one that the server stores */
 function kind(
@@ -67,7 +91,7 @@ function drawExtension(c: DrawnClaim, draw: Draw, isPlain: boolean): Pair | fals
   const isConfirmation = draw.chance(0.5);
   const insistsOn = until !== undefined && draw.chance(0.4) ? draw.near([until]) : undefined;
   const terms = { ttlMs, token, action: isConfirmation ? 'assert' : 'extend' } as const;
-  const request = build.extendRequest(
+  const request = extendRequest(
     { ...claim, ...(isReader && { mode: 'shared' }) },
     { ...terms, ...(insistsOn !== undefined && { insistsOn: String(insistsOn) }) },
   );
@@ -87,11 +111,8 @@ function drawAdoption(c: DrawnClaim, draw: Draw, isUndo: boolean): Pair | false 
   const sender =
     spent.length > 0 && draw.chance(isUndo ? 0.9 : 0.2) ? draw.pick(spent) : draw.value(c.resources, 0.9);
   const tombstoneMs = draw.pick([0, 500]);
-  const request = build.adoptRequest(
-    c.claim,
-    { action: isUndo ? 'undo' : 'adopt', ttlMs: isUndo ? 0 : c.ttlMs, tombstoneMs },
-    { value: sender, token: c.token },
-  );
+  const adoption = { ttlMs: c.ttlMs, tombstoneMs, sender: { value: sender, token: c.token } };
+  const request = isUndo ? undoAdoptionRequest(c.claim, adoption) : adoptRequest(c.claim, adoption);
   const undo = (server: Server) =>
     spec.undoAdoption({ ...server, client: { ...server.client, tombstoneMs } }, c.on(server), sender);
   return (
@@ -109,9 +130,7 @@ function drawWait(c: DrawnClaim, draw: Draw, clients: readonly string[]): Pair {
   };
   const ttlMs = draw.chance(0.1) ? 0 : c.ttlMs;
   const request =
-    ttlMs === 0
-      ? build.leaveQueueRequest(c.claim, place)
-      : build.waitRequest(c.claim, ttlMs, c.token - 1, place);
+    ttlMs === 0 ? leaveQueueRequest(c.claim, place) : waitRequest(c.claim, ttlMs, c.token - 1, place);
   return [
     request,
     (server) => spec.wait(server, c.on(server, { ttlMs }), client, place.ticket, place.previousValue),
@@ -124,10 +143,13 @@ function drawGather(c: DrawnClaim, draw: Draw): Pair {
     ['rb@y', 5],
   ]);
   if (draw.chance(0.15)) {
-    const request = build.stopReservingRequest({ ...c.claim, value: reservation }, ticket);
+    const request = leaveQueueRequest(
+      { ...c.claim, value: reservation },
+      reservingPosition(ticket, reservation),
+    );
     return [request, (server) => spec.gather(server, c.on(server, { ttlMs: 0 }), ticket, reservation)];
   }
-  const request = build.acquireOrReserveRequest(c.claim, c.ttlMs, c.token - 1, { ticket, reservation });
+  const request = waitRequest(c.claim, c.ttlMs, c.token - 1, reservingPosition(ticket, reservation));
   return [request, (server) => spec.gather(server, c.on(server), ticket, reservation)];
 }
 
@@ -144,35 +166,35 @@ function drawAdmission(draw: Draw): Admission {
 }
 
 export function admission(step: Admission): DrawnRequest {
-  const request = { script: 'admit', keys: [], args: admitArgsOf({ ...step, instance: 0 }) } as const;
+  const request = admitRequest(RECORD, step);
   return { value: '', request, apply: (server) => admit(server, step) };
 }
 
 export const REQUESTS = {
   acquire: kind(0.2, (c) => [
-    build.acquireRequest(c.claim, c.ttlMs, c.token - 1),
+    acquireRequest(c.claim, c.ttlMs, c.token - 1),
     (server) => spec.acquire(server, c.on(server)),
   ]),
   copy: kind(0.3, (c) => [
-    build.copyLockRequest(c.claim, c.ttlMs, c.token),
+    joinRequest(c.claim, c.ttlMs, c.token),
     (server) => spec.copy(server, c.on(server)),
   ]),
   share: kind(0.2, (c, draw, isPlain) => {
     const [isCopy, claim] = [draw.chance(0.3), { ...c.claim, mode: 'shared' } as const];
     const request = isCopy
-      ? build.copyLockRequest(claim, c.ttlMs, c.token)
-      : build.readLockRequest(claim, c.ttlMs, c.token - 1);
+      ? shareRequest(claim, c.ttlMs, c.token, 'copy')
+      : readLockRequest(claim, c.ttlMs, c.token - 1);
     return !isPlain && [request, (server) => spec.share(server, c.on(server), isCopy)];
   }),
   want: kind(0, (c, draw) => {
     const ttlMs = draw.pick([0, c.ttlMs, c.ttlMs]);
     return [
-      build.writerWaitingRequest(c.claim.resources, ttlMs, 'gone'),
+      writerWaitingRequest(c.claim.resources, ttlMs, 'gone'),
       (server) => spec.want(server, c.on(server, { ttlMs }), 'gone'),
     ];
   }),
   raise: kind(0.8, (c) => [
-    build.raiseTokenRequest(c.claim, c.token),
+    raiseTokenRequest(c.claim, c.token),
     (server) => spec.raise(server, c.on(server)),
   ]),
   wait: kind(0.1, (c, draw) => drawWait(c, draw, WAITERS), 1),
@@ -182,7 +204,7 @@ export const REQUESTS = {
     const client = draw.pick(['a', 'b', undefined]);
     return (
       !isPlain && [
-        build.scanRequest(c.claim.resources, client),
+        scanRequest(c.claim.resources, client),
         (server) => scan(server, c.on(server).resources, client),
       ]
     );
@@ -193,35 +215,32 @@ export const REQUESTS = {
   touch: kind(0.8, (c, draw) => {
     const ttlMs = draw.pick([0, c.ttlMs, c.ttlMs]);
     return [
-      ttlMs === 0 ? build.lockKeyOnlyReleaseRequest(c.claim) : build.lockKeyOnlyExtendRequest(c.claim, ttlMs),
+      ttlMs === 0 ? lockKeyOnlyReleaseRequest(c.claim) : lockKeyOnlyExtendRequest(c.claim, ttlMs),
       (server) => spec.touch(server, c.on(server, { ttlMs })),
     ];
   }),
   'touch backup': kind(0.8, (c, draw) => {
     const action = draw.pick(['extend', 'extend-if-any', 'release'] as const);
     const amount = action === 'release' ? draw.pick([0, 1]) : c.ttlMs;
-    const request = build.touchBackupRequest(
+    const request = touchBackupRequest(
       c.claim,
       { action, amount },
       { mayEvict: true, restartRecordKeyFor: () => RECORD },
     );
-    return [request, (server) => touchBackup(server, c.on(server), action, amount)];
+    const parse = action === 'release' ? parseReleased : parseExtended;
+    return [{ ...request, parse }, (server) => touchBackup(server, c.on(server), action, amount)];
   }),
   release: kind(0.85, (c, draw) => {
     const audience = draw.pick(['waiters', 'waiters', 'waiters', 'nobody', 'sweep'] as const);
     const revokedMs = draw.chance(0.2) ? c.ttlMs : 0;
-    const request = build.releaseRequest(c.claim, audience, 1, revokedMs);
+    const request = releaseRequest(c.claim, audience, 1, revokedMs);
     return [request, (server) => spec.release(server, c.on(server), audience, revokedMs)];
   }),
-  unlock: kind(
-    0.85,
-    (c) => [build.uncontendedReleaseRequest(c.claim, 1), (server) => spec.unlock(server, c.on(server))],
-    1,
-  ),
+  unlock: kind(0.85, (c) => [unlockRequest(c.claim, 1), (server) => spec.unlock(server, c.on(server))], 1),
   peek: kind(
     0,
     (c, _, isPlain) => [
-      build.holderQueryRequest(keysOf(c.resources[0]?.name ?? '', isPlain)),
+      peekRequest(keysOf(c.resources[0]?.name ?? '', isPlain)),
       (server) => spec.peek(server, c.on(server)),
     ],
     1,
@@ -232,7 +251,7 @@ export const REQUESTS = {
       draw.pick([0, 0, 0, 2, 3, -1, -2]),
       draw.pick([500, 2_000]),
     ];
-    const request = build.queueRequest(
+    const request = queueRequest(
       c.resources.map(({ name }) => lineKeysOf(name)),
       ticket >= 0 ? 'stay' : ticket === -1 ? 'leave' : 'give-up',
       { waiter: client, ticket, lifeMs },
@@ -240,10 +259,7 @@ export const REQUESTS = {
     return [request, (server) => line(server, c.on(server).resources, client, ticket, lifeMs)];
   }),
   schedule: drawJobRequest,
-  inspect: kind(0, ({ value }) => [
-    { script: 'inspect', keys: [], args: [value] },
-    (server) => inspect(server, value),
-  ]),
+  inspect: kind(0, ({ value }) => [inspectRequest(RECORD, value), (server) => inspect(server, value)]),
   identify: kind(0, ({ value }, draw) => {
     const list = { readAtMs: draw.state.nowMs, mayBeSilent: 1, identities: ['x', 'y', value] };
     const request = identifyRequest(value, draw.pick([list, undefined]));

@@ -1,11 +1,13 @@
 /** Runs the same steps on the specification and on the scripts, and compares the replies, messages and keys after each. */
+
 import assert from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
 import type { Script } from '../../../../src/client/instance.ts';
 import { RequestMerger } from '../../../../src/locks/redlock/instance/request-merger.ts';
-import { parseAnswers } from '../../../../src/locks/redlock/message/answer.ts';
-import { buildCallArguments, createCallPrefixes } from '../../../../src/locks/redlock/message/head.ts';
-import type { Scripts } from '../../../../src/locks/redlock/script/scripts.ts';
+import { parseReplies } from '../../../../src/locks/redlock/message/answer.ts';
+import { buildCallArguments, createHeadLookup } from '../../../../src/locks/redlock/message/head.ts';
+import type { ScriptName, Scripts } from '../../../../src/locks/redlock/script/scripts.ts';
+import { wordsOf } from '../../../support/redlock/answers.ts';
 import type { Entry, Host as ScriptHost, ScriptOutcome } from '../../model/machine/server.ts';
 import { restore } from '../backup.ts';
 import { check, type Knowledge, retire } from '../restart.ts';
@@ -95,25 +97,30 @@ export class Session {
     };
     const layout = { naming: this.isPlain ? 'plain' : 'prefixed' } as const;
     const publish = this.host.cluster === undefined ? 'PUBLISH' : 'SPUBLISH';
-    const heads = createCallPrefixes({ ...client, restartPolicy, layout, diskTimeoutMs: undefined }, publish);
+    const heads = createHeadLookup({ ...client, restartPolicy, layout, diskTimeoutMs: undefined }, publish);
     const request = new RequestMerger().merge(batch);
-    const head = heads(sign === 'id' && mode !== 'record' ? 'token-id' : sign)[request.script];
-    if (head.isUnbatched === true && batch.length > 1) return this.send(client, batch.slice(0, 1));
-    const word = request.script === 'unlock' ? 'released' : 'granted';
-    const parse = (reply: unknown) =>
-      reply === 'unchecked'
-        ? [[reply]]
-        : parseAnswers(
-            reply,
-            batch.map((each) => each.request.expectedAnswer ?? 1),
-          )?.map((answer) => (typeof answer === 'number' ? [word, String(answer)] : answer));
+    const name = request.script.name as ScriptName;
+    const head = heads(request.script, sign === 'id' && mode !== 'record' ? 'token-id' : sign);
+    if (request.script.isUnbatched === true && batch.length > 1) return this.send(client, batch.slice(0, 1));
+    const parse = (reply: unknown) => {
+      if (reply === 'unchecked') return [[reply]];
+      const replies = parseReplies(batch, typeof reply === 'number' ? reply : String(reply));
+      const usual = batch.map((each) =>
+        name === 'unlock' ? ['released', '1'] : ['granted', each.request.args.at(-1)!],
+      );
+      const answers = wordsOf(reply, usual);
+      // The script's module must understand every answer that the script gives.
+      for (const [i, { kind }] of replies.entries())
+        assert.equal(kind === 'down', answers[i]?.[0] === 'broken');
+      return answers;
+    };
     const { keys, args } = buildCallArguments(request, head, RECORD, 0);
     const restoreAll = (server: Server) => {
-      for (const { resourcesIn } of batch) restore(server, request.script, resourcesIn?.(server) ?? []);
+      for (const { resourcesIn } of batch) restore(server, name, resourcesIn?.(server) ?? []);
       return [];
     };
     await this.#compare(
-      request.script,
+      name,
       client,
       { keys, args: args.slice(0, -1) },
       batch.map(({ apply }) => apply),

@@ -1,7 +1,9 @@
 /** Semaphores on a quorum of servers. */
 import { describe, expect, it } from 'vitest';
+import { Engine } from '../../../../../src/index.ts';
 import { Lock } from '../../../../../src/locks/redlock/api/lock.ts';
 import { LockUnavailable } from '../../../../../src/locks/redlock/error.ts';
+import { Redlock } from '../../../../../src/redlock.ts';
 import {
   advanceTime,
   advanceUntilSettled,
@@ -33,23 +35,43 @@ describe('a semaphore', () => {
   });
 
   it.each([
-    [64, 3],
-    [1_000, 1],
-  ])('finds the only free permit out of %i with one lookup, on %i servers', async (permits, servers) => {
-    const { client, nodes } = quorumFixture(servers);
-    const locks = client();
-    const options = { permits, ttlMs: 10_000 };
-    const held = await Promise.all(Array.from({ length: permits }, () => locks.acquire('api', options)));
-    expect(new Set(held.map(({ value }) => value)).size).toBe(permits);
-    expect(new Set(held.map(({ slot }) => slot)).size).toBe(permits);
-    await held[17]?.release();
-    await flushPending();
-    const before = nodes[0]?.receivedScriptNames.length ?? 0;
-    const found = await client().tryAcquire('api', options);
-    expect(found).toBeInstanceOf(Lock);
-    expect(found?.slot).toBe(held[17]?.slot);
-    const asked = nodes[0]?.receivedScriptNames.slice(before).filter((name) => name !== 'release');
-    expect(asked).toEqual(['check', 'acquire', 'scan', 'acquire']);
+    [64, 3, ['scan']],
+    [1_000, 1, ['scan', 'scan']],
+  ])(
+    'finds the only free permit out of %i, on %i servers, with the lookups %j',
+    async (permits, servers, lookups) => {
+      const { client, nodes } = quorumFixture(servers);
+      const locks = client();
+      const options = { permits, ttlMs: 10_000 };
+      const held = await Promise.all(Array.from({ length: permits }, () => locks.acquire('api', options)));
+      expect(new Set(held.map(({ value }) => value)).size).toBe(permits);
+      expect(new Set(held.map(({ slot }) => slot)).size).toBe(permits);
+      await held[17]?.release();
+      await flushPending();
+      const before = nodes[0]?.receivedScriptNames.length ?? 0;
+      const found = await client().tryAcquire('api', options);
+      expect(found).toBeInstanceOf(Lock);
+      expect(found?.slot).toBe(held[17]?.slot);
+      const asked = nodes[0]?.receivedScriptNames.slice(before).filter((name) => name !== 'release');
+      expect(asked).toEqual(['check', 'acquire', ...lookups, 'acquire']);
+    },
+  );
+
+  it('costs the server as few commands with 1,000 permits as with 100, while a tenth of them is free', async () => {
+    const countCommands = async (permits: number) => {
+      const engine = new Engine({ clock: 'manual', seed: 1 });
+      const [holders, locks] = [new Redlock([engine]), new Redlock([engine])];
+      for (let i = 0; i < 0.9 * permits; i++) await holders.acquire('api', { permits });
+      engine.call('CONFIG', 'RESETSTAT');
+      const counts: number[] = [];
+      for (let i = 0; i < 50; i++) {
+        await locks.using('api', { permits }, () => {});
+        counts.push(Number(/total_commands_processed:(\d+)/.exec(String(engine.call('INFO', 'stats')))![1]));
+        engine.call('CONFIG', 'RESETSTAT');
+      }
+      return counts.sort((a, b) => a - b)[45]!;
+    };
+    expect(await countCommands(1_000)).toBeLessThanOrEqual(await countCommands(100));
   });
 
   it('wakes a waiter when any permit is released', async () => {
