@@ -1,7 +1,6 @@
 /** The drop-in's `Redlock` class, with the methods of redlock 5 and redlock 4. */
 
 import { EventEmitter } from 'node:events';
-import { warnOfIgnoredInput } from '../../base/input/warning.ts';
 import { RealWorld } from '../../base/world.ts';
 import type { LockClient } from '../../client/lock/to-instance.ts';
 import { type LockView, viewHeldLock } from '../redlock/hold/lock-view.ts';
@@ -100,13 +99,10 @@ export class Redlock extends EventEmitter {
    */
   acquire(resources: readonly string[], duration: number, settings?: Settings): Promise<locks.Lock>;
   acquire(resources: string | readonly string[], duration: number, settings?: Settings): Promise<locks.Lock> {
-    if (typeof resources === 'string' && typeof settings === 'object' && settings !== null)
-      warnOfIgnoredInput(
-        'As in redlock 4, acquire ignores its settings if the resource is a string. Pass an array: acquire([resource], duration, settings)',
-      );
     // This is how redlock 4 is called.
-    if (typeof resources === 'string' || typeof settings === 'function')
-      return this.lock(resources, duration, settings as undefined) as Promise<never>;
+    if (typeof settings === 'function') return this.lock(resources, duration, settings) as Promise<never>;
+    if (typeof resources === 'string')
+      return this.lockWithOptions(resources, duration, settings ?? {}) as Promise<never>;
     return startOperation(this, resources, settings, (operation) => operation.acquire(duration, settings));
   }
 

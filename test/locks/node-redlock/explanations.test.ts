@@ -1,13 +1,11 @@
 /** Wherever `tidelock/redlock` gives a reason or a warning, so does the drop-in, as a `cause` or a warning. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { forgetWarnings } from '../../../src/base/input/warning.ts';
 import type { Instance } from '../../../src/client/instance.ts';
 import { walkCauseChain } from '../../../src/locks/redlock/failure/cause-chain.ts';
 import DropIn, { type ExecutionError, type Settings } from '../../../src/node-redlock.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { dropInFixture } from '../../support/redlock/drop-in.ts';
 import { advanceTime } from '../../support/redlock/quorum.ts';
-import { captureWarnings } from '../../support/warnings.ts';
 
 type Fixture = ReturnType<typeof dropInFixture>;
 type Wrap = (instance: Instance) => Instance;
@@ -178,7 +176,6 @@ const CASES: Readonly<Record<string, Case>> = {
     settings: { maxTtlMs: '60000' },
   },
   'a string for a flag': { explanation: /must be true or false/, settings: { quarantineNewServers: 'true' } },
-  'a number for a label': { explanation: /label must be a string/, settings: { label: 7 } },
   'an unknown restart mode': { explanation: /restart must be one of/, settings: { restart: 'never' } },
   'a TTL above maxTtlMs': { explanation: /at most maxTtlMs/, settings: { maxTtlMs: 1_000 } },
 };
@@ -206,25 +203,17 @@ describe.each(Object.entries(APIS))('%s', (_, open) => {
 });
 
 describe('the drop-in', () => {
-  async function collectWarnings(settings: object, perCall?: object) {
-    forgetWarnings();
-    const warnings = captureWarnings('TIDELOCK_IGNORED_OPTION');
-    await dropInFixture()
+  const lockWith = async (settings: object, perCall: object = {}) =>
+    dropInFixture()
       .pod(settings)
-      .using(['a'], TTL_MS, perCall ?? {}, async () => {});
-    return warnings;
-  }
+      .using(['a'], TTL_MS, perCall, async () => 'ran');
 
   it.each<[object, RegExp]>([
-    [{ retryCount: '0' }, /retryCount must be a number of at least -1, got the string '0'/],
-    [{ retryDelay: Number.NaN }, /retryDelay must be a number/],
-    [{ driftFactor: 1 }, /driftFactor must be a number from 0 to 0.5/],
-    [{ retrycount: 0 }, /did you mean 'retryCount'/],
-    [{ allowShardingProxy: 'true' }, /true or false/],
-    [{ clockRateBound: 0.1 }, /set driftFactor/],
-  ])('warns once about %j, in the constructor and in a call', async (settings, warning) => {
-    expect(await collectWarnings(settings)).toEqual([expect.stringMatching(warning)]);
-    expect(await collectWarnings({}, settings)).toEqual([expect.stringMatching(warning)]);
+    [{ maxHoldMs: 1_000 }, /Only tidelock\/redlock has it/],
+    [{ clockRateBound: 0.1 }, /Set driftFactor/],
+  ])('refuses %j, in the constructor and in a call', async (settings, message) => {
+    await expect(lockWith(settings)).rejects.toThrow(message);
+    await expect(lockWith({}, settings)).rejects.toThrow(message);
   });
 
   it.each<object>([
@@ -239,25 +228,24 @@ describe('the drop-in', () => {
     },
     { retryCount: -1, retryDelay: 0, retryJitter: 0, driftFactor: 0, label: undefined, db: null },
     { retryDelay: 50, retryDelayMs: 50 },
+    { retryCount: '3', retryDelay: Number.NaN, retrycount: 0, quorum: 2, label: 7 },
     { retryDelayOnFailover: 100, wait: 1, max: 10, auto: true, start: 0, labels: [] },
     { db: 2, tidelockPrefix: 'app:', allowShardingProxy: false },
     { db: '0' },
-  ])('accepts %j in silence, in the constructor and again in a call', async (settings) => {
-    expect(await collectWarnings(settings, settings)).toEqual([]);
+  ])('accepts %j, in the constructor and again in a call', async (settings) => {
+    expect(await lockWith(settings, settings)).toBe('ran');
   });
 
-  it('warns that acquire ignores its settings after a string', async () => {
-    const warnings = captureWarnings('TIDELOCK_IGNORED_OPTION');
-    await dropInFixture()
-      .pod()
-      .acquire('a' as never, TTL_MS, { retryCount: 0 });
-    expect(warnings).toEqual([expect.stringContaining('acquire([resource], duration, settings)')]);
+  it('obeys the settings of acquire after a string', async () => {
+    const { pod } = dropInFixture();
+    await pod().acquire(['a'], TTL_MS);
+    await expect(pod().acquire('a' as never, TTL_MS, { retryCount: 0 })).rejects.toMatchObject({
+      attempts: 1,
+    });
   });
 
-  it('warns that only the constructor reads db', async () => {
-    expect(await collectWarnings({}, { db: 2 })).toEqual([
-      expect.stringContaining('only the constructor reads db'),
-    ]);
+  it.each([{ db: 2 }, { tidelockPrefix: 'app:' }])('refuses %j in a call', async (settings) => {
+    await expect(lockWith({}, settings)).rejects.toThrow('Pass it to the constructor');
   });
 
   it.each([{ db: 2 }, { db: 20 }, { database: 2 }])('demands db for a client with %j', async (options) => {

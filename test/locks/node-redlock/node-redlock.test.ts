@@ -262,10 +262,10 @@ it('stores locks in the database selected by the db setting', async () => {
   expect(['0', '3'].map((db) => node.engine.eval(read, [], [db]))).toEqual([null, lock.value]);
 });
 
-it('ignores a per-call db, and throws for an invalid one, which @sesamecare-oss/redlock takes for 0', async () => {
+it('throws for a per-call db, and for an invalid one, which @sesamecare-oss/redlock takes for 0', async () => {
   const { pod, everywhere } = dropInFixture();
-  await pod().acquire(['a'], 1_000, { db: 3 });
-  expect(everywhere('EXISTS', 'a')).toEqual([1]);
+  await expect(pod().acquire(['a'], 1_000, { db: 3 })).rejects.toThrow('Pass it to the constructor');
+  expect(everywhere('EXISTS', 'a')).toEqual([0]);
   for (const db of [-1, 0.5, 16, '3'])
     expect(() => pod({ db: db as number })).toThrow('db must be a whole number from 0 to 15');
 });

@@ -4,7 +4,6 @@
  */
 import { checkBooleans } from '../../../base/input/option-value.ts';
 import { isPlainObject } from '../../../base/input/value-kind.ts';
-import { warnOfIgnoredInput } from '../../../base/input/warning.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { FaultBudget } from '../core/quorum.ts';
 import type { ExtendOptions } from '../hold/extension.ts';
@@ -108,7 +107,7 @@ export function parseLockArguments(call: LockCall, args: readonly unknown[]): Lo
       ? {}
       : checkOptionNames(first, LOCK_OPTION_NAMES, 'a lock');
   for (let i = 1; i < args.length; i++) options = addOptions(call, options, args[i]);
-  return warnOfInapplicableOptions(call, options);
+  return checkApplicableOptions(call, options);
 }
 
 /** Adds the options of a later argument. @throws TypeError if it isn't an object, or contradicts an earlier one */
@@ -131,18 +130,18 @@ function addOptions(call: LockCall, options: LockOptions, more: unknown): LockOp
   return merged;
 }
 
-/** Warns about options that the call can't follow. Defaults of the Redlock are meant for other calls too, and are fine. */
-export function warnOfInapplicableOptions(call: LockCall, options: LockOptions): LockOptions {
+/** Throws for an option that the call can't obey. Defaults of the Redlock are meant for other calls too, and are fine. */
+export function checkApplicableOptions(call: LockCall, options: LockOptions): LockOptions {
   const { name, waitingCall, nonRenewingCall } = call;
   // `retry` does apply: it sets the delay before the attempt that follows a split vote.
   if (waitingCall !== undefined && options.waitMs)
-    warnOfIgnoredInput(
-      `${name} never waits for a lock that is taken, even with waitMs. ` +
+    throw new TypeError(
+      `${name} never waits for a lock that is taken, so remove waitMs. ` +
         `To wait, use ${waitingCall}, and catch the LockUnavailable error whose isContention is true.`,
     );
   if (nonRenewingCall !== undefined && options.renew === false)
-    warnOfIgnoredInput(
-      `${name} always renews its lock, even with renew: false. To let the lock expire, set maxHoldMs, or use ${nonRenewingCall}.`,
+    throw new TypeError(
+      `${name} always renews its lock, so remove renew: false. To let the lock expire, set maxHoldMs, or use ${nonRenewingCall}.`,
     );
   return options;
 }

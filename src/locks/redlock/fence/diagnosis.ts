@@ -4,7 +4,6 @@
  */
 
 import { findObserver, runOutsideSchedule } from '../../../base/debug/observer.ts';
-import { warnOnce } from '../../../base/input/warning.ts';
 import { findLockView, type LockView } from '../hold/lock-view.ts';
 
 /** Whether a lock is known to have been removed from Redis, so that a fence's rejection needs no further explanation. */
@@ -20,11 +19,10 @@ export async function isStillHolder(fenced: object): Promise<boolean> {
   return runOutsideSchedule(() => view.confirm()).catch(() => false);
 }
 
-export function warnIfPermit(fenced: object): void {
+export function assertNoPermit(fenced: object): void {
   if ('slot' in fenced && fenced.slot !== undefined && findLockView(fenced) !== undefined)
-    warnOnce(
-      'TIDELOCK_FENCE',
-      "A semaphore's permit has entered a fence. Two permits can have the same token, so the fence may let both holders write. " +
+    throw new TypeError(
+      "A semaphore's permit can't enter a fence. Two permits can have the same token, so the fence would let both holders write. " +
         'Take an exclusive lock. If each permit has its own data, pass { resources, token } with lock.slot in the name or the row.',
     );
 }

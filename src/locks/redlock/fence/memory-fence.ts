@@ -1,5 +1,5 @@
 /** An in-memory fence. */
-import { warnIfPermit } from './diagnosis.ts';
+import { assertNoPermit } from './diagnosis.ts';
 import { assertFenced, type Fenced, StaleToken } from './fence.ts';
 
 /**
@@ -28,7 +28,7 @@ export class MemoryFence {
    */
   enter(fenced: Fenced): void {
     assertFenced(fenced);
-    warnIfPermit(fenced);
+    assertNoPermit(fenced);
     const { resources, token } = fenced;
     for (const resource of resources) {
       const highest = this.#highestTokens.get(resource);

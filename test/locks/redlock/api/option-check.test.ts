@@ -1,4 +1,4 @@
-/** The forms in which the lock calls take their options, and the warnings about options that can't apply. */
+/** The forms in which the lock calls take their options, and the errors for options that can't apply. */
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Engine } from '../../../../src/index.ts';
@@ -74,20 +74,12 @@ it.each<[Method, readonly unknown[], RegExp]>([
   ['tryUsing', [5_000, { waitMs: 500 }], /^tryUsing never waits .* To wait, use using,/],
   ['using', [{ renew: false }], /^using always renews .* set maxHoldMs, or use acquire\./],
   ['tryUsing', [{ renew: false }], /^tryUsing always renews .* or use tryAcquire\./],
-])('%s with %j takes the lock, and warns once', async (method, args, message) => {
-  const warnings = watchWarnings();
-  for (const _ of [1, 2]) expect(await take(createLocks(), method, args)).toBeGreaterThan(4_000);
-  expect(warnings).toEqual([
-    [expect.stringMatching(message), { type: 'TidelockWarning', code: 'TIDELOCK_IGNORED_OPTION' }],
-  ]);
-});
-
-it.each<[Method, readonly unknown[], RegExp]>([
   ['tryAcquire', [5_000, { limit: 2 }], /no option 'limit': did you mean 'permits'/],
   ['tryAcquire', [5_000, { renew: 'true' }], /^renew must be true or false/],
   ['tryUsing', [5_000, { fair: true, shared: true }], /^fair cannot be combined/],
   ['tryAcquire', [5_000, { minValidityMs: 6_000 }], /^minValidityMs .* less than/],
   ['using', [{}, { waitMs: '500' }], /^waitMs must be/],
+  ['using', [{ label: 7 }], /^label must be a string/],
   ['using', [{}, 5_000], /^using got an extra number argument/],
   ['acquire', [5_000, { ttlMs: 1_000 }], /^acquire got ttlMs twice/],
   ['acquire', [{}, () => {}], /^acquire got an extra function argument: use using/],
@@ -100,13 +92,12 @@ it('an option after a TTL overrides a default that contradicts that TTL', async 
   expect(await take(locks, 'tryAcquire', [1_000, { minValidityMs: 100 }])).toBe(988);
 });
 
-it('adopt warns about renew: false only if it has a callback', async () => {
-  const warnings = watchWarnings();
+it('adopt refuses renew: false only if it has a callback, and the ticket stays valid', async () => {
   const locks = createLocks();
   const adopted = await locks.adopt(await (await locks.acquire('a')).transfer(), { renew: false });
-  expect(warnings).toEqual([]);
-  await locks.adopt(await adopted.transfer(), { renew: false }, () => {});
-  expect(warnings.map(([message]) => message)).toEqual([expect.stringContaining('adopt without a callback')]);
+  const ticket = await adopted.transfer();
+  await expect(locks.adopt(ticket, { renew: false }, () => {})).rejects.toThrow('adopt without a callback');
+  expect(await locks.adopt(ticket, () => 'done')).toBe('done');
 });
 
 it.each([

@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { type Lock, MemoryFence, redisFence } from '../../../../src/redlock.ts';
 import { serviceFixture } from '../../../support/redlock/quorum.ts';
-import { captureWarnings } from '../../../support/warnings.ts';
 
 describe('redisFence', () => {
   it("recognises the token of an application with another prefix, and doesn't replace it", async () => {
@@ -35,11 +34,9 @@ describe('redisFence', () => {
 it.each<[string, (setup: ReturnType<typeof serviceFixture>, lock: Lock) => unknown]>([
   ['MemoryFence', (_, lock) => new MemoryFence().enter(lock)],
   ['redisFence', ({ node }, lock) => redisFence(node.engine).enter(lock)],
-])('%s warns of a permit, but not of a mutex', async (_, enter) => {
-  const warnings = captureWarnings('TIDELOCK_FENCE');
+])('%s refuses a permit, but not a mutex', async (_, enter) => {
   const setup = serviceFixture();
   await enter(setup, await setup.pod().acquire('a'));
-  expect(warnings).toEqual([]);
-  await enter(setup, await setup.pod().acquire('b', { permits: 2 }));
-  expect(warnings).toEqual([expect.stringContaining('Two permits can have the same token')]);
+  const permit = await setup.pod().acquire('b', { permits: 2 });
+  await expect(async () => enter(setup, permit)).rejects.toThrow('Two permits can have the same token');
 });
