@@ -74,10 +74,16 @@ function countBitsInBytes(bytes: Uint8Array, start: number, end: number): number
  * need a population count, which is twice as fast as counting every word.
  */
 function countBitsInWords(words: Int32Array): number {
-  let [fours, twos, single, at] = [0, 0, 0, 0];
+  // No destructuring: it allocates until V8 has fully optimised the function.
+  let fours = 0;
+  let twos = 0;
+  let single = 0;
+  let at = 0;
   for (const last = words.length - 4; at <= last; at += 4) {
-    const [a, b] = [words[at]!, words[at + 1]!];
-    const [c, d] = [words[at + 2]!, words[at + 3]!];
+    const a = words[at]!;
+    const b = words[at + 1]!;
+    const c = words[at + 2]!;
+    const d = words[at + 3]!;
     const carried = bitwiseMajority(single, a, b);
     single ^= a ^ b;
     const alsoCarried = bitwiseMajority(single, c, d);
@@ -102,7 +108,8 @@ function skipBytes(bytes: Uint8Array, filler: number, start: number, end: number
   const words = wordsOf(bytes, at, end);
   const full = filler === 0 ? 0 : -1;
   let same = 0;
-  while (same + 4 <= words.length && differingBits(words, same, full) === 0) same += 4;
+  const last = words.length - 4;
+  while (same <= last && differingBits(words, same, full) === 0) same += 4;
   while (same < words.length && words[same] === full) same++;
   at += same * WORD_BYTES;
   while (at < end && bytes[at] === filler) at++;

@@ -90,6 +90,11 @@ export class StreamLog {
     return this.#chunks.length;
   }
 
+  /** Chunks are only added at the end, so the same last chunk and count mean that all chunks have the same first IDs. */
+  get lastChunk(): StreamChunk | undefined {
+    return this.#chunks.get(this.#chunks.length - 1);
+  }
+
   /** The first id of each chunk, in order, even if that entry is deleted. */
   *chunkIds(): IterableIterator<StreamId> {
     for (let index = 0; index < this.#chunks.length; index++)
@@ -108,7 +113,7 @@ export class StreamLog {
 
   /** Appends an entry (field, value, field, value …). `id` must be greater than all earlier IDs. */
   append(id: StreamId, fields: readonly ByteString[]): void {
-    const last = this.#chunks.get(this.#chunks.length - 1);
+    const last = this.lastChunk;
     if (last === undefined || this.#isFull(last, fields)) {
       last?.pack();
       this.#chunks.pushBack(new StreamChunk());

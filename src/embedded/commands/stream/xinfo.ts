@@ -15,7 +15,6 @@ import { helpCommand } from '../../core/run/help.ts';
 import type { ConsumerGroup } from '../../keyspace/value/stream/group.ts';
 import { formatStreamId } from '../../keyspace/value/stream/id.ts';
 import type { Consumer, Nack } from '../../keyspace/value/stream/pending-list.ts';
-import { countRadixNodes } from '../../keyspace/value/stream/radix.ts';
 import { lookUpStreamForRead, type Stream } from '../../keyspace/value/stream/stream.ts';
 import { entriesReply, entriesReverseReply } from './entry.ts';
 
@@ -146,7 +145,7 @@ function streamStateFields(
   return [
     ['length', stream.size],
     ['radix-tree-keys', stream.log.chunkCount],
-    ['radix-tree-nodes', countRadixNodes(stream.log.chunkIds())],
+    ['radix-tree-nodes', stream.radixNodeCount],
     ['last-generated-id', formatStreamId(stream.lastId)],
     ['max-deleted-entry-id', formatStreamId(stream.maxDeletedId)],
     ['entries-added', toSigned(stream.entriesAdded)],

@@ -2,6 +2,7 @@
  * Stream: the value of a stream key. It contains the entries, the consumer groups, and counters that also account for
  * deleted entries. The rules for IDs, deleted entries and lag follow t_stream.c in Redis 7.0.
  */
+
 import type { ByteString } from '../../../../base/bytes.ts';
 import type { StreamChunk } from '../../../../base/structs/stream-chunk.ts';
 import {
@@ -18,6 +19,7 @@ import { type DatabaseContext, expectClass, type MeasureOptions, type ObjectValu
 import { sampledStringBytes } from '../value-size.ts';
 import type { ConsumerGroup } from './group.ts';
 import { IdempotentProducers } from './idempotent-producers.ts';
+import { countRadixNodes } from './radix.ts';
 import { SortedNameList } from './sorted-name-list.ts';
 
 /** The limits of a chunk, read from the configuration at each append. */
@@ -53,6 +55,10 @@ export class Stream implements ObjectValue {
   readonly producers: IdempotentProducers;
   /** The consumer groups. Undefined until the first one is created. */
   #groups: SortedNameList<ConsumerGroup> | undefined;
+  /** The last result of `countRadixNodes`, and the chunks that it is valid for. */
+  #radixTree:
+    | { readonly lastChunk: unknown; readonly chunkCount: number; readonly nodeCount: number }
+    | undefined;
 
   constructor(log: StreamLog, producers = new IdempotentProducers()) {
     this.log = log;
@@ -69,6 +75,14 @@ export class Stream implements ObjectValue {
 
   get size(): number {
     return this.log.size;
+  }
+
+  /** The number of nodes in Redis's radix tree. It is cached, because monitoring polls XINFO STREAM. */
+  get radixNodeCount(): number {
+    const { lastChunk, chunkCount } = this.log;
+    if (this.#radixTree?.chunkCount !== chunkCount || this.#radixTree.lastChunk !== lastChunk)
+      this.#radixTree = { lastChunk, chunkCount, nodeCount: countRadixNodes(this.log.chunkIds()) };
+    return this.#radixTree.nodeCount;
   }
 
   get groupCount(): number {

@@ -1,7 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareStreamIds, type StreamId, streamId } from '../../../../../src/base/structs/stream-id.ts';
+import { StreamLog } from '../../../../../src/base/structs/stream-log.ts';
 import { countRadixNodes } from '../../../../../src/embedded/keyspace/value/stream/radix.ts';
+import { Stream } from '../../../../../src/embedded/keyspace/value/stream/stream.ts';
 
 /**
  * The model: counts nodes by building the radix tree, with one for each branch, each run of single children and each
@@ -46,4 +48,17 @@ describe('countRadixNodes', () => {
       }),
     );
   });
+});
+
+it("a stream's cached count follows every addition and deletion, even if IDs are used again", () => {
+  fc.assert(
+    fc.property(fc.array(fc.constantFrom(1, 2, 300, 301, 70_000, 70_300), { size: 'medium' }), (toggled) => {
+      const stream = new Stream(new StreamLog({ maxChunkEntries: 1, maxChunkBytes: 0 }));
+      for (const [step, ms] of toggled.entries()) {
+        const id = streamId(ms, 0);
+        if (!stream.delete(id) && ms > (stream.log.lastId()?.ms ?? 0)) stream.append(id, []);
+        if (step % 4 === 0) expect(stream.radixNodeCount).toBe(countRadixNodes(stream.log.chunkIds()));
+      }
+    }),
+  );
 });
