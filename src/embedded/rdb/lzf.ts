@@ -189,19 +189,20 @@ function writeReference(output: Uint8Array, start: number, { distance, length }:
  */
 export function decompressLzf(input: Uint8Array, length: number): Uint8Array | undefined {
   const output = new Uint8Array(length);
+  const inputLength = input.length;
   let at = 0;
   let to = 0;
-  while (at < input.length) {
+  while (at < inputLength) {
     const control = input[at++]!;
     if (control < MAX_LITERALS) {
       const end = at + control + 1;
-      if (end > input.length || to + control + 1 > length) return undefined;
+      if (end > inputLength || to + control + 1 > length) return undefined;
       while (at < end) output[to++] = input[at++]!;
       continue;
     }
     const code = control >> 5;
     const isLong = code === EXTENDED_LENGTH_THRESHOLD;
-    if (at + (isLong ? 2 : 1) > input.length) return undefined;
+    if (at + (isLong ? 2 : 1) > inputLength) return undefined;
     const count = code + 2 + (isLong ? input[at++]! : 0);
     const from = to - ((control & 0x1f) << 8) - 1 - input[at++]!;
     if (from < 0 || to + count > length) return undefined;

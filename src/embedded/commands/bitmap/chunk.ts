@@ -2,7 +2,7 @@
 import { type StringValue, textOf } from '../../keyspace/value/string.ts';
 
 /** The number of bytes converted at a time. */
-const CHUNK_BYTES = 2 ** 13;
+const CHUNK_BYTES = 2 ** 15;
 /** Scratch buffer for `forEachChunk`. */
 const scratch = Buffer.allocUnsafeSlow(CHUNK_BYTES);
 
