@@ -2,7 +2,9 @@
  * Writes the primitive encodings of the RDB format. As in Redis, a string is stored as an integer if it spells one,
  * compressed if that saves space, and raw otherwise.
  */
+
 import type { ByteString } from '../../base/bytes.ts';
+import { allocateBuffer } from '../../base/memory/heap.ts';
 import { writeLatin1 } from '../../base/memory/latin1.ts';
 import { parseInt64 } from '../../base/number/number.ts';
 import { LzfCompressor } from './lzf.ts';
@@ -196,7 +198,7 @@ export class RdbWriter {
 
   #reserve(count: number): void {
     if (this.#length + count <= this.#bytes.length) return;
-    const grown = Buffer.allocUnsafeSlow(Math.max(this.#bytes.length * 2, this.#length + count));
+    const grown = allocateBuffer(Math.max(this.#bytes.length * 2, this.#length + count));
     grown.set(this.view());
     this.#bytes = grown;
   }

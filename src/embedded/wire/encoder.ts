@@ -3,7 +3,9 @@
  * is a hot path, so bytes are stored one at a time. Concatenating strings or creating small Buffers is several times
  * slower: a short bulk string takes about 25 ns this way, and 150 ns through an intermediate string.
  */
+
 import { type ByteString, bytes } from '../../base/bytes.ts';
+import { allocateBuffer } from '../../base/memory/heap.ts';
 import { formatG } from '../../base/number/number.ts';
 import { formatShortest } from '../../base/number/shortest-double.ts';
 import {
@@ -295,7 +297,7 @@ export class ReplyWriter {
   #grow(needed: number): void {
     if (needed > MAX_CAPACITY) throw new RangeError('the reply is larger than 2 GB');
     const doubled = Math.min(this.#buffer.length * 2, MAX_CAPACITY);
-    const grown = Buffer.allocUnsafeSlow(Math.max(needed, doubled, INITIAL_CAPACITY));
+    const grown = allocateBuffer(Math.max(needed, doubled, INITIAL_CAPACITY));
     grown.set(this.view());
     this.#buffer = grown;
   }

@@ -1,6 +1,8 @@
 /** BITOP: combines string values bit by bit, and stores the result. */
+
 import { EMPTY } from '../../../base/bytes.ts';
 import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
+import { allocateBuffer } from '../../../base/memory/heap.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { arg } from '../../core/command/command.ts';
@@ -17,15 +19,16 @@ const WORD_BYTES = 4;
 /** Combines a source's 32-bit words into the corresponding words of the result. */
 type Combine = (result: Int32Array, source: Int32Array) => void;
 
+/** The loops count down, because reading a typed array's length is a call until V8 has fully optimised them. */
 const OPERATIONS: Readonly<Record<'AND' | 'OR' | 'XOR', Combine>> = {
   AND: (result, source) => {
-    for (let i = 0; i < source.length; i++) result[i] = result[i]! & source[i]!;
+    for (let i = source.length - 1; i >= 0; i--) result[i] = result[i]! & source[i]!;
   },
   OR: (result, source) => {
-    for (let i = 0; i < source.length; i++) result[i] = result[i]! | source[i]!;
+    for (let i = source.length - 1; i >= 0; i--) result[i] = result[i]! | source[i]!;
   },
   XOR: (result, source) => {
-    for (let i = 0; i < source.length; i++) result[i] = result[i]! ^ source[i]!;
+    for (let i = source.length - 1; i >= 0; i--) result[i] = result[i]! ^ source[i]!;
   },
 };
 
@@ -120,7 +123,7 @@ function paddedWords(source: StringValue, length: number): Int32Array {
 function combineAll(sources: readonly StringValue[], length: number, combine: Combine | undefined): Buffer {
   const size = Math.ceil(length / WORD_BYTES) * WORD_BYTES;
   // Avoid the Buffer pool, so that the result is word-aligned and `wordsOf` returns a view instead of a copy.
-  const result = Buffer.allocUnsafeSlow(size);
+  const result = allocateBuffer(size);
   const first = sources[0] ?? EMPTY;
   if (typeof first === 'object') result.set(first.view());
   else result.latin1Write(textOf(first), 0, size);
@@ -131,7 +134,7 @@ function combineAll(sources: readonly StringValue[], length: number, combine: Co
 }
 
 function invert(words: Int32Array): void {
-  for (let i = 0; i < words.length; i++) words[i] = ~words[i]!;
+  for (let i = words.length - 1; i >= 0; i--) words[i] = ~words[i]!;
 }
 
 /** Combines another source into the result. A shorter source is treated as zero-padded. */

@@ -7,10 +7,12 @@
  * bytes, a string uses half the memory of a Buffer and is faster to access and create, although setting a byte takes
  * 0.2 µs longer.
  */
+
 import { type ByteString, bytes, EMPTY, MAX_STRING_BYTES, toBuffer } from '../../../base/bytes.ts';
 import { isRangeError } from '../../../base/error.ts';
 import { OUT_OF_MEMORY } from '../../../base/error-reply.ts';
 import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
+import { allocateBuffer } from '../../../base/memory/heap.ts';
 import { MAX_WITH_BYTE_LENGTH, readLatin1, withByte } from '../../../base/memory/latin1.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { ObjectValue } from './value.ts';
@@ -179,7 +181,7 @@ function capacityFor(length: number): number {
 function allocate(size: number): Buffer {
   if (!processMemoryBudget.tryReserve(size)) throw OUT_OF_MEMORY;
   try {
-    return Buffer.allocUnsafeSlow(size);
+    return allocateBuffer(size);
   } catch (error) {
     throw isRangeError(error) ? OUT_OF_MEMORY : error;
   }
