@@ -1,5 +1,4 @@
-/** TIME, DBSIZE, FLUSHALL, FLUSHDB, SWAPDB. */
-import { bytes } from '../../../base/bytes.ts';
+/** DBSIZE, FLUSHALL, FLUSHDB, SWAPDB. */
 import { DB_OUT_OF_RANGE, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
@@ -9,35 +8,6 @@ import { command } from '../../core/run/handler.ts';
 import type { Database } from '../../keyspace/database.ts';
 
 const baseSpec = { group: 'server', since: '1.0.0' } as const satisfies Partial<CommandSpec>;
-
-export const time = command(
-  {
-    ...baseSpec,
-    name: 'time',
-    summary: 'Returns the server time as Unix seconds and microseconds.',
-    since: '2.6.0',
-    complexity: 'O(1)',
-    arity: 1,
-    flags: 'loading stale fast',
-    acl: 'fast',
-    tips: ['nondeterministic_output'],
-    syntax: '',
-    reply: '[string string]',
-  },
-  (ctx) => {
-    const micros = nowMicros(ctx);
-    const seconds = Math.floor(micros / 1e6);
-    // Avoid `%`: for numbers this large, V8 calls a slow C function.
-    return [bytes(String(seconds)), bytes(String((micros - seconds * 1e6) | 0))];
-  },
-);
-
-function nowMicros(ctx: Context): number {
-  const { world, compat } = ctx;
-  if (!compat.freezesTime || !(ctx.inScript || ctx.inTransaction)) return world.nowMicros();
-  ctx.frozenTimeMicros ??= world.nowMicros();
-  return ctx.frozenTimeMicros;
-}
 
 export const dbsize = command(
   {

@@ -1,7 +1,7 @@
 /**
- * Keyspace: an engine's databases, the clock used to expire keys, and the side effects of changing a key: aborting
- * transactions that WATCH it, waking blocked clients, invalidating tracking clients and publishing keyspace
- * notifications. Commands report their changes through their Context.
+ * Keyspace: an engine's databases, and the side effects of changing a key: aborting transactions that WATCH it, waking
+ * blocked clients, invalidating tracking clients and publishing keyspace notifications. Commands report their changes
+ * through their Context.
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import { KeyTable } from '../../../base/structs/key-table.ts';
@@ -9,8 +9,6 @@ import { StringPool } from '../../../base/structs/string-pool.ts';
 import type { World } from '../../../base/world.ts';
 import { Database } from '../../keyspace/database.ts';
 import type { DatabaseHost, ExpiredKeyPolicy } from '../../keyspace/database-host.ts';
-import type { AccessStampPolicy } from '../../keyspace/usage/key-access-stamps.ts';
-import { LfuCounter, NoTouchPolicy } from '../../keyspace/usage/lfu.ts';
 import type { Session } from '../client/session.ts';
 import { deletionCommand, type EffectStream } from '../command/effect.ts';
 import type { Config } from '../parameter/config.ts';
@@ -22,6 +20,7 @@ import {
   FIELD_CHANNEL_MASK,
   type FieldEvent,
 } from '../parameter/keyspace-event.ts';
+import { KeyClock } from './key-clock.ts';
 
 /** The parts of the engine that react to key changes. */
 export interface KeyspaceHost {
@@ -49,7 +48,7 @@ export interface KeyspaceHost {
   readonly executor: { readonly isRunning: boolean; readonly client: Session | undefined };
 }
 
-export class Keyspace implements DatabaseHost<Database> {
+export class Keyspace extends KeyClock implements DatabaseHost<Database> {
   /** The configuration, which includes the size limits for compact encodings such as listpack. */
   readonly config: Config;
   readonly databases: readonly Database[];
@@ -58,18 +57,6 @@ export class Keyspace implements DatabaseHost<Database> {
   readonly hits: { found: number; missed: number };
   /** The enabled keyspace notifications, as EVENT_CLASS bits. 0 if no channel, such as K or E, is configured. */
   eventMask = 0;
-  lruClockSeconds = 0;
-  /** The same time without rounding. */
-  lruClockMs = 0;
-  /** Tracks how frequently keys are accessed. Undefined unless `maxmemory-policy` is an LFU policy. */
-  lfuCounter: LfuCounter | undefined;
-  /** The eviction policy's rule for updating a key's access data. Undefined for LRU. */
-  evictionStampPolicy: AccessStampPolicy | undefined;
-  /**
-   * The rule for updating a key's LRU/LFU data when the key is accessed. It is normally `evictionStampPolicy`, but is
-   * replaced while a command from a CLIENT NO-TOUCH client runs.
-   */
-  stampPolicy: AccessStampPolicy | undefined;
   /** True while an RDB or AOF file is being loaded. Most commands are rejected during that time. */
   isLoading = false;
   /** True while a replica is applying commands from its master. */
@@ -80,11 +67,9 @@ export class Keyspace implements DatabaseHost<Database> {
   readonly #watches: KeyspaceHost['watches'];
   readonly #tracking: KeyspaceHost['tracking'];
   readonly #memoryLimits: KeyspaceHost['limits'];
-  #executionUnitNowMs = 0;
-  /** True under an LRM (least recently modified) policy, where only writes renew a key. */
-  #touchesOnWriteOnly = false;
 
   constructor(host: KeyspaceHost) {
+    super(host);
     this.#host = host;
     this.#blockedClients = host.waiting;
     this.#watches = host.watches;
@@ -93,44 +78,11 @@ export class Keyspace implements DatabaseHost<Database> {
     this.hits = host.stats.hits;
     const { config, world } = host;
     this.config = config;
-    this.refreshLruClock();
     const seed = (): number => Math.floor(world.random() * 2 ** 32) | 0;
     this.databases = Array.from(
       { length: config.databases },
       (_, index) => new Database(index, this, new KeyTable(seed())),
     );
-  }
-
-  /**
-   * Returns the current time, which is frozen for each command, script or transaction. The clock is read on first use.
-   */
-  nowMs(): number {
-    if (this.#executionUnitNowMs === 0) this.#executionUnitNowMs = this.#host.world.nowMs();
-    return this.#executionUnitNowMs;
-  }
-
-  /** Clears the time cached by `nowMs`. The executor calls this before each command. */
-  beginExecutionUnit(): void {
-    this.#executionUnitNowMs = 0;
-  }
-
-  /** Updates the LRU clock, which timestamps key accesses. Called by the cron. */
-  refreshLruClock(): void {
-    this.lruClockMs = this.#host.world.nowMs();
-    this.lruClockSeconds = Math.floor(this.lruClockMs / 1000);
-  }
-
-  /** Tracks key accesses as an eviction policy needs. Switching to or from LFU resets the access data of all keys. */
-  applyEvictionPolicy(policy: string): void {
-    const { world, config } = this.#host;
-    const counts = policy.endsWith('-lfu');
-    const restarts = counts !== (this.lfuCounter !== undefined);
-    if (restarts) this.lfuCounter = counts ? new LfuCounter(this, { world, config }) : undefined;
-    this.#touchesOnWriteOnly = policy.endsWith('-lrm');
-    this.stampPolicy = this.lfuCounter;
-    if (this.#touchesOnWriteOnly) this.stampPolicy = new NoTouchPolicy(this);
-    this.evictionStampPolicy = this.stampPolicy;
-    if (restarts) for (const db of this.databases) db.resetAccessStamps();
   }
 
   /**
@@ -158,15 +110,10 @@ export class Keyspace implements DatabaseHost<Database> {
   keyModified(db: Database, key: ByteString, isByClient = true): void {
     const { eviction } = this.#memoryLimits;
     if (eviction !== undefined) eviction.keyModified(db, key);
-    if (this.#touchesOnWriteOnly) this.touchForLrm(db, key);
+    this.touchForLrm(db, key);
     this.#watches.touch(db, key);
     if (this.#tracking.wasEverEnabled)
       this.#tracking.onKeyChanged(key, isByClient ? this.#host.executor.client : undefined);
-  }
-
-  /** Renews a key under an LRM policy. Call this for a change that doesn't go through `keyModified`. */
-  touchForLrm(db: Database, key: ByteString): void {
-    if (this.#touchesOnWriteOnly) db.setAccessStamp(key, this.lruClockSeconds);
   }
 
   keyMissed(db: Database, key: ByteString): void {
