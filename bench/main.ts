@@ -18,6 +18,7 @@ const BENCHMARKS = [
   'memory',
   'start',
   'test-suite',
+  'sweep',
   'lock/single',
   'lock/contention',
   'lock/permits',

@@ -1,7 +1,10 @@
 /** Starts tidelock and redis-server in separate processes, for a fair comparison. Neither is pinned to a core. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const MAX_IDLE_WAIT_MS = 100;
 
 export interface ServerProcess {
   readonly port: number;
@@ -9,7 +12,7 @@ export interface ServerProcess {
   stop(): void;
 }
 
-async function findFreePort(): Promise<number> {
+export async function findFreePort(): Promise<number> {
   return new Promise((resolve, reject) => {
     const probe = createServer();
     probe.once('error', reject);
@@ -96,4 +99,13 @@ export function readProcessUsage(pid: number): { readonly cpuSeconds: number; re
   const fields = readStat(pid);
   const ticks = Number(fields[11]) + Number(fields[12]);
   return { cpuSeconds: ticks / 100, residentMiB: (Number(fields[21]) * 4096) / 2 ** 20 };
+}
+
+/** The CPU time of a process's threads. Linux updates it when a thread stops running, so this waits until the main one has. */
+export async function readCpuMicros(pid: number): Promise<number> {
+  for (let waitedMs = 0; waitedMs < MAX_IDLE_WAIT_MS && readStat(pid)[0] === 'R'; waitedMs++) await sleep(1);
+  let nanos = 0;
+  for (const thread of readdirSync(`/proc/${pid}/task`))
+    nanos += Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8'), 10);
+  return nanos / 1000;
 }
