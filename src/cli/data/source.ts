@@ -19,21 +19,23 @@ export interface DataOptions {
   readonly compat?: CompatServer;
   /** False hides the warning about a password in the URL. */
   readonly authWarning?: boolean;
+  /** What messages call the options. An editor's launch configuration has fields instead of flags. */
+  readonly names?: { readonly data: '--data' | '"data"'; readonly before: string };
 }
+
+const FLAG_NAMES = { data: '--data', before: '--before' } as const;
 
 /**
  * Loads `data` into an empty engine, then runs the `before` commands.
  * @throws Error with a one-line message for the user
  */
-export async function seedEngine(
-  engine: Engine,
-  { data, before = [], authWarning }: DataOptions,
-): Promise<void> {
-  if (data !== undefined) await loadData(engine, data, authWarning);
+export async function seedEngine(engine: Engine, options: DataOptions): Promise<void> {
+  const { data, before = [], names = FLAG_NAMES } = options;
+  if (data !== undefined) await loadData(engine, data, options);
   for (const line of before) {
     const [name, ...args] = splitArguments(fromText(line)) ?? [];
     if (name === undefined)
-      throw new Error(`--before expects a Redis command with balanced quotes, but got: ${line}`);
+      throw new Error(`${names.before} expects a Redis command with balanced quotes, but got: ${line}`);
     engine.call(name, ...args.map((arg) => Buffer.from(arg, 'latin1')));
   }
 }
@@ -41,9 +43,13 @@ export async function seedEngine(
 /** Matches the scheme at the start of a URL. */
 const URL_SCHEME_PATTERN = /^[a-z]+:\/\//i;
 
-async function loadData(engine: Engine, given: string, authWarning: boolean | undefined): Promise<void> {
+async function loadData(
+  engine: Engine,
+  given: string,
+  { authWarning, names = FLAG_NAMES }: DataOptions,
+): Promise<void> {
   if (URL_SCHEME_PATTERN.test(given)) {
-    await loadFromServer(engine, parseServerOption(given, { source: '--data', authWarning }));
+    await loadFromServer(engine, parseServerOption(given, { source: names.data, authWarning }));
     return;
   }
   const { core } = engine;

@@ -33,12 +33,7 @@ import {
   type EditorBreakpoint,
 } from './editor-breakpoint.ts';
 import { Inspector } from './inspector.ts';
-import {
-  checkConfiguration,
-  commandLineOf,
-  type LaunchConfiguration,
-  replaceFlagsWithFieldNames,
-} from './launch-configuration.ts';
+import { checkConfiguration, commandLineOf, type LaunchConfiguration } from './launch-configuration.ts';
 import type { Request } from './message-stream.ts';
 import type { RequestArguments, SourceBreakpoint } from './request.ts';
 
@@ -231,11 +226,10 @@ export class Adapter {
         ...(data !== undefined && { data }),
         ...(before !== undefined && { before }),
         ...(compat !== undefined && { compat }),
+        names: { data: '"data"', before: '"before"' },
       },
       (text) => this.#print(text, 'stdout'),
-    ).catch((error: Error) => {
-      throw new Error(replaceFlagsWithFieldNames(error.message));
-    });
+    );
     await this.#session?.close();
     this.#session = { ...opened, expanded, configuration, inspector: new Inspector(opened.script, expanded) };
     this.#hasScriptFinished = false;

@@ -78,8 +78,3 @@ export function commandLineOf({
   if (command !== undefined) return splitArguments(command) ?? [command];
   return program === undefined || isScript(program) ? undefined : [program, ...args.map(String)];
 }
-
-/** Replaces command-line options in a message, such as `--data`, with the names of the configuration fields. */
-export function replaceFlagsWithFieldNames(message: string): string {
-  return message.replace(/--(data|before|compat)\b/g, '"$1"');
-}

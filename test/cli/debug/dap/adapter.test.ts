@@ -342,6 +342,7 @@ it('names the invalid field of a launch configuration', async () => {
     [{ program: library }, /is a function library: set "function" in the configuration/],
     [{ program, keys: 'apples' }, /"keys" in the configuration must be an array/],
     [{ program, before: 'SET a 1' }, /"before" in the configuration must be an array of commands/],
+    [{ program, before: ['SET a "--data'] }, /^"before" expects a Redis command .*: SET a "--data$/],
     [{ program, compat: 'redis-1' }, /"compat" in the configuration must be one of redis-7/],
     [{ program, stopOnEntry: 'yes' }, /"stopOnEntry" in the configuration must be true or false/],
   ] as const;
