@@ -16,7 +16,7 @@ import { realSetImmediate } from '../../base/event-loop.ts';
 import { RealWorld } from '../../base/world.ts';
 import { CONNECT_DELAY_TURNS, type SocketlessOptions } from '../../embedded/network/ioredis-connector.ts';
 import type { Address, ConnectOptions } from '../intercept/base/address.ts';
-import { refuseConnection } from '../intercept/base/own-servers.ts';
+import { refuseConnection } from '../intercept/base/connect-overrides.ts';
 import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
 import { findRegistration } from '../intercept/base/registration.ts';
 import { createSocketPath, handOverSocket, LISTEN_BACKLOG } from './unix-socket.ts';

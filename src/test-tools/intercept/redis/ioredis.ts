@@ -11,7 +11,7 @@ import { createIoredisConnector } from '../../../embedded/topology/ioredis-conne
 import { type Address, toAddress } from '../base/address.ts';
 import { clientClassOf } from '../base/installed-client.ts';
 import { expectMembers, findPrototype, type LoadedModule, type RedisLibrary } from '../base/library.ts';
-import { includesOwnServer, routeToOwnServer } from '../base/own-servers.ts';
+import { includesOwnServer, routeToOwnServer } from '../base/own-server-route.ts';
 import type { Patches } from '../base/patches.ts';
 import type { AddressRouter, ClientControl, CommandRouter, FindRouter } from '../base/router.ts';
 

@@ -3,7 +3,7 @@
  * clock keeps running between schedules. But a subscription that was extended twice is a month off, and not a few seconds.
  */
 import type { RowTime } from '../database/row-changes.ts';
-import { listTimestamps } from '../runtime/format-value.ts';
+import { listTimestamps } from '../runtime/timestamp-mask.ts';
 import type { Difference } from './difference.ts';
 import type { Outcome } from './outcome.ts';
 

@@ -1,6 +1,6 @@
 /** Hides the timestamps that differ between runs, or between schedules, only because of when a clock was read. */
 import { realDateNow } from '../../../base/event-loop.ts';
-import { maskCurrentTimestamps, maskDates } from '../runtime/format-value.ts';
+import { maskCurrentTimestamps, maskDates } from '../runtime/timestamp-mask.ts';
 import { listOutcomeValues, mapOutcomeValues, type Outcome } from './outcome.ts';
 
 /** Matches an ISO timestamp, milliseconds since the epoch (also in the ID of a stream entry), or seconds. */

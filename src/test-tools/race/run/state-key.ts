@@ -4,8 +4,8 @@
  */
 import { describeCallOutcome } from '../check/call-result.ts';
 import type { Actor, Footprint } from '../runtime/actor.ts';
-import { maskCurrentTimestamps } from '../runtime/format-value.ts';
 import type { Intern } from '../runtime/interner.ts';
+import { maskCurrentTimestamps } from '../runtime/timestamp-mask.ts';
 import type { Execution } from '../schedule/execution.ts';
 import { type Move, moveId } from '../schedule/move.ts';
 
