@@ -2,18 +2,8 @@
  * `tidelock/register` connects every ioredis and node-redis client in the process to embedded servers, including the
  * clients that packages such as BullMQ create. Load it before any Redis client.
  *
- * @example
- * ```ts
- * // vitest.config.ts
- * import { defineConfig } from 'vitest/config';
+ * In Vitest and Jest, use the plugin of `tidelock/vitest` or `withTidelock` instead, which also cover `globalSetup`.
  *
- * export default defineConfig({ test: { setupFiles: ['tidelock/register'] } });
- * ```
- * @example
- * ```ts
- * // jest.config.cjs
- * module.exports = { setupFiles: ['tidelock/register'] };
- * ```
  * @example
  * ```sh
  * node --import tidelock/register --test

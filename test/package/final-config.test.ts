@@ -112,13 +112,14 @@ describe('Jest', () => {
     ['one', '', `{}, ${base()}`, 0],
     ['only the wrapped part', 'projects: [{}]', '...wrapped.projects, {}', 1],
   ])(
-    'warns if needed, when %s of the projects added afterwards has tidelock',
-    async (title, settings, projects, warnings) => {
+    'fails if needed, when %s of the projects added afterwards has tidelock',
+    async (title, settings, projects, errors) => {
       const root = writeProject(title, {
         'jest.config.js': `${head} ((wrapped) => ({ ...wrapped, projects: [${projects}] }))(${base(settings)});`,
       });
-      const output = await jest(root, '--passWithNoTests');
-      expect(output.match(/doesn't apply to 1 of Jest's projects/g) ?? []).toHaveLength(warnings);
+      const running = jest(root, '--passWithNoTests');
+      if (errors > 0) await expect(running).rejects.toThrow("doesn't apply to 1 of Jest's projects");
+      else expect(await running).toContain('No tests found');
     },
   );
 

@@ -3,8 +3,7 @@
  * receives the whole command as one string.
  */
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
-import { statSync } from 'node:fs';
-import { delimiter, extname, resolve } from 'node:path';
+import { findCommand } from './find-command.ts';
 
 /** The commands that are built into cmd.exe, and make sense on their own. */
 const CMD_BUILTIN_PATTERN =
@@ -16,38 +15,13 @@ export function spawnOnWindows(
   args: readonly string[],
   options: SpawnOptions,
 ): ChildProcess {
-  const file = CMD_BUILTIN_PATTERN.test(command) ? command : findCommand(command, options);
+  const file = CMD_BUILTIN_PATTERN.test(command) ? command : findCommand(command, String(options.cwd ?? '.'));
   // Node reports a missing command, as it does on other systems.
   if (file === undefined) return spawn(command, args, { ...options, shell: false });
   if (!options.shell && /\.(exe|com)$/i.test(file)) return spawn(file, args, options);
   if (args.some((argument) => /[\r\n]/.test(argument)))
     throw new Error('cmd.exe would cut off an argument at its line break');
   return spawn([file, ...args].map(quoteForWindows).join(' '), { ...options, shell: true });
-}
-
-/** Searches as cmd.exe does: in the working directory and then in PATH, with each extension in PATHEXT. */
-function findCommand(command: string, { cwd = '.' }: SpawnOptions): string | undefined {
-  const { PATH = '', PATHEXT = '.com;.exe;.bat;.cmd', NoDefaultCurrentDirectoryInExePath } = process.env;
-  const searched = [
-    ...(NoDefaultCurrentDirectoryInExePath ? [] : ['.']),
-    ...PATH.split(delimiter).filter(Boolean),
-  ];
-  // npm installs a shell script without an extension beside each batch file.
-  const extensions = [...(extname(command) === '' ? [] : ['']), ...PATHEXT.split(';').filter(Boolean)];
-  return (/[\\/]/.test(command) ? ['.'] : searched)
-    .flatMap((directory) =>
-      extensions.map((extension) => resolve(String(cwd), directory.replaceAll('"', ''), command + extension)),
-    )
-    .find(isFile);
-}
-
-function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch (error) {
-    // The aliases of Microsoft Store apps, such as python.exe, can be run although they can't be read.
-    return (error as NodeJS.ErrnoException).code === 'EACCES';
-  }
 }
 
 /** Quotes an argument for cmd.exe. That expands `%NAME%` even between quotes, so each `%` is escaped outside of them. */

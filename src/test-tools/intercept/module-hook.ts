@@ -14,6 +14,7 @@ import type { Exports, Library, LibraryModule } from './base/library.ts';
 import type { Patches } from './base/patches.ts';
 import { oncePerProcess } from './base/realm.ts';
 import type { AddressRouter, FindRouter } from './base/router.ts';
+import { jestLoadersByExports } from './base/test-realm.ts';
 import { CLIENT_LIBRARIES } from './redis/libraries.ts';
 
 /** A CommonJS module; `_compile` runs its code, also when an ES module imports it. */
@@ -76,16 +77,19 @@ export function redirectLibrariesInJest(router: AddressRouter, jest: JestModules
   const files = oncePerProcess(`files to redirect for ${ownFile}`, () =>
     findInstalledFiles(CLIENT_LIBRARIES, [dirname(ownFile)], ({ redirect }) => redirect !== undefined),
   );
-  for (const file of files)
-    jest.mock(file, () => {
+  for (const file of files) {
+    const load = (): Exports => {
       const exported = jest.requireActual(file) as Exports;
       redirectOnce(
         file,
         () => exported,
         () => router,
       );
+      jestLoadersByExports().set(exported, load);
       return exported;
-    });
+    };
+    jest.mock(file, load);
+  }
 }
 
 /** Lists the wanted files in every copy of the libraries that the working directory or `starts` can reach. */

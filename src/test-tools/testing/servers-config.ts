@@ -46,9 +46,9 @@ const SERVER_SETTING_NAMES = ['password', 'databases', 'config', 'replica'];
 /** The validated options of `servers.configure`. The methods expect normalized addresses. */
 export class ServersConfig {
   readonly clock: string;
+  readonly passthrough: ReadonlySet<string>;
   readonly #commonSettings: ServerSettings;
   readonly #settingsByAddress: ReadonlyMap<string, ServerSettings> | undefined;
-  readonly #passthrough: ReadonlySet<string>;
 
   /** @throws TypeError for an unknown option or an invalid address */
   constructor(options: ServersOptions, environment: NodeJS.ProcessEnv) {
@@ -71,7 +71,7 @@ export class ServersConfig {
     this.#commonSettings = shared;
     this.#settingsByAddress =
       addresses && new Map(addresses.map((each) => [parseAddress(each), extractAddressSettings(each)]));
-    this.#passthrough = new Set(passthrough.map(parseAddress));
+    this.passthrough = new Set(passthrough.map(parseAddress));
   }
 
   exists(address: string): boolean {
@@ -80,10 +80,6 @@ export class ServersConfig {
 
   isListed(address: string): boolean {
     return this.#settingsByAddress?.has(address) ?? false;
-  }
-
-  passesThrough(address: string): boolean {
-    return this.#passthrough.has(address);
   }
 
   settingsFor(address: string): ServerSettings {

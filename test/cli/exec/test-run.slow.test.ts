@@ -1,8 +1,7 @@
-/** Every command that wraps a test run keeps it away from the developer's own Redis, or says that it can't. */
+/** Every command that wraps a test run gives it a server. guard.slow.test.ts covers the developer's own Redis. */
 
-import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 import { buildCommandLine } from '../../support/cli/command-line.ts';
 import { sampleCases } from '../../support/effort.ts';
@@ -38,13 +37,6 @@ const run = (args: readonly string[], localPort = port) =>
 describe.concurrent.each(['exec', ...sampleCases(['fuzz', 'coverage', 'profile', 'portable', 'debug'], 1)])(
   '%s',
   (command) => {
-    it('warns before the tests start if another server has the default port', async () => {
-      const { stdout, stderr } = await run([command, ...node("console.error('started')")]);
-      expect(stderr + stdout).toMatch(
-        new RegExp(`^Warning: another server is listening on port ${port}.*--redirect\\.\\nstarted`),
-      );
-    });
-
     it('starts a server for the tests, and names it in REDIS_URL', async () => {
       const body = `console.log('reply', await new Redis(env.REDIS_URL).eval("return redis.call('INCR', KEYS[1])", 1, 'n'))`;
       const { stdout, stderr } = await run(
@@ -75,7 +67,6 @@ describe.concurrent.each(['exec', ...sampleCases(['fuzz', 'coverage', 'profile',
       const { stdout, stderr } = await run([command, '--redirect', ...runScript(port)]);
       expect(stdout).toContain('reply 1');
       expect(stderr).not.toContain('No script ran');
-      expect((stderr + stdout).match(/Warning: another server .* such as redis-cli/g)).toHaveLength(1);
     });
   },
 );
@@ -110,17 +101,6 @@ it.each(['--servers=2', '--redirect', '--sentinel', '--cluster --replicas=1'])(
   },
 );
 
-it.each([
-  ['exec', 1],
-  ['coverage', 1],
-  ['exec --redirect', 0],
-])('%s prints %i warnings about Turborepo before the tests start', async (command, count) => {
-  writeFileSync(join(directory, 'turbo.json'), '{}');
-  onTestFinished(() => rmSync(join(directory, 'turbo.json')));
-  const { stderr } = await run([...command.split(' '), ...node("console.error('started')")], 0);
-  expect(stderr.match(/Turborepo|started/g)).toEqual([...Array(count).fill('Turborepo'), 'started']);
-});
-
 describe('--redirect', () => {
   it('gives each address a server that all processes share, whatever the client', async () => {
     const child = JSON.stringify(program(`await new Redis(${port}).set('key', 'from the child')`));
@@ -139,7 +119,7 @@ describe('--redirect', () => {
   it.skipIf(IS_WINDOWS)('survives a script that overwrites NODE_OPTIONS', async () => {
     const script = 'NODE_OPTIONS=--no-warnings node -e "$0"';
     const body = program(`console.log(await new Redis(${port}).set('key', 1))`);
-    expect((await run(['exec', '--redirect', 'sh', '-c', script, body])).stdout).toBe('OK\n');
+    expect((await run(['exec', '--redirect', 'sh', '-c', script, body], 0)).stdout).toBe('OK\n');
   });
 
   it('covers children and worker threads that have their own environment', async () => {
@@ -156,15 +136,12 @@ describe('--redirect', () => {
     expect((await run(['exec', '--redirect', ...node(body)])).stdout).toBe('4\n');
   });
 
-  it("still runs a child that isn't allowed to load the hook, and warns", async () => {
+  it("still runs a child that isn't allowed to load the hook", async () => {
     const flag = process.allowedNodeEnvironmentFlags.has('--permission')
       ? '--permission'
       : '--experimental-permission';
     const body = `console.log(require('child_process').spawnSync(process.execPath, ['${flag}', '-p', '1'], { env: {} }).status)`;
-    expect(await run(['exec', '--redirect', ...node(body)])).toMatchObject({
-      stdout: '0\n',
-      stderr: expect.stringContaining('Redis clients reach real servers'),
-    });
+    expect((await run(['exec', '--redirect', ...node(body)])).stdout).toBe('0\n');
   });
 
   it('accepts TLS and a user name at REDIS_URL, and says nothing if the command passes', async () => {

@@ -3,7 +3,10 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { fuzz } from '../../../src/cli/fuzz/fuzz.ts';
 import type { Report } from '../../../src/cli/fuzz/report.ts';
+import { useBuiltGuard } from '../../support/cli/built-guard.ts';
 import { enterProject, type ProjectFiles } from '../../support/temporary-project.ts';
+
+useBuiltGuard();
 
 /** Sends each argument as a command. In `a.lua+b.lua 1 k`, the files are joined and run with EVAL. */
 const CLIENT = `const { port, hostname } = new URL(process.env.REDIS_URL);

@@ -2,7 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { fuzz } from '../../../src/cli/fuzz/fuzz.ts';
+import { useBuiltGuard } from '../../support/cli/built-guard.ts';
 import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
+
+useBuiltGuard();
 
 const root = createTemporaryDirectory();
 

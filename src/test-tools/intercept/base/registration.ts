@@ -14,6 +14,8 @@ export interface Registration {
   readonly prepareThread: (() => string) | undefined;
   /** Whether the other processes of the test run may connect to the servers that this code opens. */
   readonly sharesOwnServers?: boolean;
+  /** Lists the real servers that this code's child processes may use too. */
+  readonly listPassthrough?: () => readonly string[];
   /** Replaces the message for a client that can't be redirected. */
   readonly describeBlocked?: (address: string) => string;
 }

@@ -21,6 +21,11 @@ export function legacyTimersByGlobal(): WeakMap<object, object> {
   return oncePerProcess('legacy Jest timers', () => new mainGlobal.WeakMap());
 }
 
+/** For each library file that is patched through `jest.mock`, the function that loads it from Jest's current registry. */
+export function jestLoadersByExports(): WeakMap<object, () => object> {
+  return oncePerProcess('Jest loaders', () => new mainGlobal.WeakMap());
+}
+
 /** Whether the realm's Jest test file has finished. The process may go on to run other files. */
 export function haveTestsEnded({ jest }: TestRealm): boolean {
   return jest?.isEnvironmentTornDown?.() === true;

@@ -3,12 +3,16 @@
  * remove our setup files or run before them.
  */
 import { prepareToLendPassthrough } from '../../intercept/base/registration.ts';
-import { legacyTimersByGlobal } from '../../intercept/base/test-realm.ts';
+import { jestLoadersByExports, legacyTimersByGlobal } from '../../intercept/base/test-realm.ts';
 import { announceOverride, prependFile, resolveTidelockFile } from '../runner-config.ts';
 import { createRuntimeWrapper } from './jest-runtime-wrapper.ts';
 
+interface JestRuntime {
+  requireModuleOrMock(from: string, name: string): object;
+}
+
 export function wrapRuntime(userRuntime?: string) {
-  return createRuntimeWrapper(({ setupFiles }, environment) => {
+  const Runtime = createRuntimeWrapper(({ setupFiles }, environment) => {
     const { global, fakeTimers } = environment;
     putSetupFilesFirst(setupFiles);
     if (fakeTimers) legacyTimersByGlobal().set(global, fakeTimers);
@@ -18,6 +22,23 @@ export function wrapRuntime(userRuntime?: string) {
       environment[name] = () => lendPassthrough(() => hook.call(environment));
     }
   }, userRuntime);
+  return new Proxy(Runtime, {
+    construct: (target, args) => isolatePatchedFiles(Reflect.construct(target, args)),
+  });
+}
+
+/**
+ * Inside `jest.isolateModules`, Jest 30 reuses the mocks from outside. Ours are files of a client library, which must be
+ * loaded again along with the rest of it.
+ */
+function isolatePatchedFiles(runtime: JestRuntime): JestRuntime {
+  const { requireModuleOrMock } = runtime;
+  const loaders = jestLoadersByExports();
+  runtime.requireModuleOrMock = (...args) => {
+    const exported = requireModuleOrMock.apply(runtime, args);
+    return loaders.get(exported)?.() ?? exported;
+  };
+  return runtime;
 }
 
 function putSetupFilesFirst(setupFiles: string[]): void {

@@ -1,0 +1,16 @@
+/** Builds `guard.cjs`. Every Node process of a test run loads it, so it is one small file that doesn't use the loader. */
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+
+export async function writeGuard(directory: string): Promise<void> {
+  await build({
+    entryPoints: [fileURLToPath(new URL('../src/test-tools/testing/guard/preload.ts', import.meta.url))],
+    outfile: join(directory, 'guard.cjs'),
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    minifyWhitespace: true,
+    minifySyntax: true,
+  });
+}

@@ -1,0 +1,16 @@
+/** A module mock only replaces one package, so the test file that uses it is guarded for as long as it runs. */
+import { currentRealm, haveTestsEnded } from '../../intercept/base/test-realm.ts';
+import { GUARD_FILE } from '../guard/children.ts';
+import { guardTestFile } from '../guard/guard.ts';
+import { resolveTidelockFile } from '../runner-config.ts';
+
+export function guardMockingFile(): void {
+  const realm = currentRealm();
+  // Without `isolate`, a Vitest worker goes on to run other files, which may use real servers.
+  const findVitestFile = (): unknown => Reflect.get(realm.global, '__vitest_worker__')?.filepath;
+  const file = findVitestFile();
+  guardTestFile(
+    { environment: process.env, findFile: () => resolveTidelockFile(GUARD_FILE) },
+    () => !haveTestsEnded(realm) && findVitestFile() === file,
+  );
+}

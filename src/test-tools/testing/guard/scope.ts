@@ -1,0 +1,28 @@
+/** Records which code in this thread the guard applies to. All realms and all copies of the package share the record. */
+import { oncePerProcess } from '../../intercept/base/realm.ts';
+import { findRegistration } from '../../intercept/base/registration.ts';
+import type { GuardRule } from './rule.ts';
+import { allow, readPassthrough } from './rule.ts';
+
+/** The code that a guard covers: a whole process, the code that is redirected, or a test file with a module mock. */
+export type ScopeKind = 'process' | 'redirected' | 'mock';
+
+export interface Scope {
+  readonly rule: GuardRule;
+  /** The source of `TIDELOCK_PASSTHROUGH`. It is read on each use, because a setup file may set it. */
+  readonly environment: NodeJS.ProcessEnv;
+  /** Returns the path of `guard.cjs`, which child processes load. */
+  findFile(): string;
+  /** @param argument an object that the calling code has created, which reveals its realm */
+  coversSocket(argument: unknown): boolean;
+  /** @param forkedFile the module that the child runs, if it is started with `fork` */
+  coversChild(argument: unknown, forkedFile: string | undefined): boolean;
+}
+
+export const scopes = oncePerProcess('guard scopes', () => new Map<ScopeKind, Scope>());
+
+/** Returns a scope's rule, with every server that the user has named for the calling code. */
+export function resolveRule({ rule }: Scope, argument: unknown): GuardRule {
+  const named = [...scopes.values()].flatMap(({ environment }) => readPassthrough(environment));
+  return allow(rule, [...named, ...(findRegistration(argument)?.listPassthrough?.() ?? [])]);
+}
