@@ -21,7 +21,7 @@ export async function renderLintRules(): Promise<string> {
     const names = NAMES.filter((name) => RULES[name].severity === severity);
     return (await Promise.all(names.map(renderRule))).join('\n');
   };
-  const rows = ['error', 'warning', 'advisory', 'style remark', 'off'].map((level) => {
+  const rows = ['error', 'warning', 'style remark', 'off'].map((level) => {
     const links = NAMES.filter((name) => defaultOf(name) === level).map((name) => `[\`${name}\`](#${name})`);
     return `| ${level} | ${links.join(', ')} |`;
   });
@@ -45,14 +45,13 @@ ${await section('error')}
 
 A warning marks code that fails only on some data, or that probably doesn't do what you intended. To turn on a rule that is off by
 default, give it a severity in [\`tidelock.lint.json\`](../script-tools/lint.md#configuration). Style remarks are warnings that the
-command line only lists with \`--all\`. [Advisory rules](../script-tools/lint.md#advisory-rules) are listed, but don't fail your CI.
+command line only lists with \`--all\`.
 
 ${await section('warning')}`;
 }
 
 function defaultOf(name: RuleName): string {
-  const { severity, isOptional, isAdvisory, isStyle } = RULES[name];
-  if (isAdvisory) return 'advisory';
+  const { severity, isOptional, isStyle } = RULES[name];
   return isOptional ? 'off' : isStyle ? 'style remark' : severity;
 }
 

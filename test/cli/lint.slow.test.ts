@@ -41,7 +41,7 @@ beforeAll(async () => {
 describe('tidelock lint', () => {
   const comparison = 'attempt to compare number with string; convert the string with tonumber()';
 
-  it('lists an advisory warning, which only fails --strict once its rule has a severity', async () => {
+  it('fails --strict for a script that gives a wrong answer without an error, in every format', async () => {
     const cwd = createTemporaryDirectory();
     writeFileSync(join(cwd, 'id.lua'), String.raw`return string.match(ARGV[1], '\d+')`);
     const run = (...flags: string[]) =>
@@ -49,10 +49,11 @@ describe('tidelock lint', () => {
         spawn(process.execPath, [tidelock.path, 'lint', '--strict', ...flags], { cwd }),
       ).waitForExit();
     const listed = { stdout: expect.stringContaining('(unknown-escape)') };
-    expect(await run()).toMatchObject({ ...listed, code: 0, stderr: expect.stringContaining('Advisory') });
-    expect(await run('--format', 'github')).toMatchObject({ code: 0, stdout: '' });
-    writeFileSync(join(cwd, 'tidelock.lint.json'), '{ "rules": { "unknown-escape": "warning" } }');
     expect(await run()).toMatchObject({ ...listed, code: 1 });
+    expect(await run('--format', 'github')).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('unknown-escape'),
+    });
     writeFileSync(join(cwd, 'tidelock.lint.json'), '{ "rules": { "unknown-escape": "off" } }');
     expect(await run()).toMatchObject({ code: 0, stdout: '' });
   });

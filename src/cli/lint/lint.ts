@@ -6,7 +6,7 @@ import {
   describeSkippedFiles,
   type LintProjectOptions,
 } from '../../script-tools/project/check/check-project.ts';
-import { CONFIG_FILE_NAME, Linters } from '../../script-tools/project/check/config-file.ts';
+import { Linters } from '../../script-tools/project/check/config-file.ts';
 import type { FileDiagnostic } from '../../script-tools/project/check/file-diagnostic.ts';
 import { reportFatalError } from '../terminal/output.ts';
 import { condense } from './condense.ts';
@@ -32,20 +32,16 @@ const isError = ({ severity }: FileDiagnostic): boolean => severity === 'error';
 export async function lint(paths: readonly string[], flags: LintFlags): Promise<void> {
   try {
     const options = optionsOf(flags);
-    const result = await checkProject(paths.length === 0 ? ['.'] : paths, options, {
-      showsAdvisories: flags.format === 'text',
-    });
+    const result = await checkProject(paths.length === 0 ? ['.'] : paths, options);
     const { diagnostics, fileCount, failures, notices, skipped: skippedFiles } = result;
     const errors = diagnostics.filter(isError);
-    const linters = new Linters(options, '.');
-    const advisories = diagnostics.filter((each) => linters.isAdvisory(each));
     const maxWarnings = flags.maxWarnings ?? (flags.strict === true ? 0 : Number.POSITIVE_INFINITY);
-    const hasTooManyWarnings = diagnostics.length - errors.length - advisories.length > maxWarnings;
+    const hasTooManyWarnings = diagnostics.length - errors.length > maxWarnings;
     // A run that fails because of its warnings has to show them all.
     const listsAll = flags.format !== 'text' || flags.all || flags.strict || hasTooManyWarnings;
     const { listed, notes } = listsAll
       ? { listed: diagnostics, notes: [] }
-      : condense(diagnostics, skippedFiles, linters);
+      : condense(diagnostics, skippedFiles, new Linters(options, '.'));
     for (const notice of [...notices, ...(listsAll ? describeSkippedFiles(skippedFiles) : [])])
       console.error(`Warning: ${notice}`);
     const errorCount = listed.filter(isError).length;
@@ -56,8 +52,6 @@ export async function lint(paths: readonly string[], flags: LintFlags): Promise<
     await new Promise((resolve) => process.stdout.write(report, resolve));
     for (const failure of failures) reportFatalError(failure);
     for (const note of notes) console.error(note);
-    if (advisories.length > 0 && Number.isFinite(maxWarnings) && flags.quiet !== true)
-      console.error(describeAdvisories(advisories));
     const summary = `${pluralise(fileCount, 'file')}: ${pluralise(errorCount, 'error')}, ${pluralise(listed.length - errorCount, 'warning')}`;
     if (skipped > 0) console.error(`${summary} (${pluralise(skipped, 'script')} not fully checked)`);
     else if (flags.format === 'text') console.error(summary);
@@ -67,11 +61,6 @@ export async function lint(paths: readonly string[], flags: LintFlags): Promise<
     reportFatalError(error);
     process.exitCode = EXIT_INCOMPLETE;
   }
-}
-
-function describeAdvisories(advisories: readonly FileDiagnostic[]): string {
-  const rules = [...new Set(advisories.map(({ rule }) => rule))].join(', ');
-  return `Advisory rules (${rules}) don't affect the exit code. To enforce one, give it a severity in ${CONFIG_FILE_NAME}.`;
 }
 
 function optionsOf({ target, ignore, globals, language }: LintFlags): LintProjectOptions {

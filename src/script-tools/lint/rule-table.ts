@@ -1,5 +1,5 @@
 /** Collects the descriptions of all rules, in the order in which the manual lists them. */
-import type { Rule, RuleName, Severity } from './diagnostic/rule.ts';
+import type { Rule, RuleName } from './diagnostic/rule.ts';
 import { ALWAYS_TRUE } from './rule/always-true.ts';
 import { BYTE_ORDER_MARK } from './rule/byte-order-mark.ts';
 import { COMMAND_ARGUMENTS } from './rule/command-arguments.ts';
@@ -121,14 +121,6 @@ export const RULES: Readonly<Record<RuleName, Rule>> = {
   unreachable: UNREACHABLE,
   debugging: DEBUGGING,
 };
-
-/**
- * The settings that turn on the advisory rules, for tools that show diagnostics to a person.
- * @internal
- */
-export const ADVISORY_SETTINGS: Readonly<Partial<Record<RuleName, Severity>>> = Object.fromEntries(
-  Object.entries(RULES).flatMap(([name, { isAdvisory, severity }]) => (isAdvisory ? [[name, severity]] : [])),
-);
 
 /** @internal */
 export const SEVERITIES: readonly string[] = ['error', 'warning', 'off'];

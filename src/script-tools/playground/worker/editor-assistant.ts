@@ -10,7 +10,6 @@ import { nameCompletions } from '../../lint/editor/name.ts';
 import { nameAt } from '../../lint/editor/name-use.ts';
 import { requestAt } from '../../lint/editor/request.ts';
 import { createScriptLinter } from '../../lint/lint.ts';
-import { ADVISORY_SETTINGS } from '../../lint/rule-table.ts';
 import { makeSandboxes, type Sandboxes } from '../../lint/sandbox/globals.ts';
 import { formatType } from '../../lint/value/format-type.ts';
 import type { Completions, HoverInfo, PageDiagnostic } from '../protocol.ts';
@@ -80,7 +79,7 @@ export class EditorAssistant {
    * @param server the version to check against; empty allows the commands of every version
    */
   diagnosticsIn(text: string, server: string): readonly PageDiagnostic[] {
-    const find = createScriptLinter({ rules: ADVISORY_SETTINGS, ...(server !== '' && { target: server }) });
+    const find = createScriptLinter(server === '' ? {} : { target: server });
     const lines = text.split('\n');
     const offsetOf = ({ line, column }: LineAndColumn): number =>
       lines.slice(0, line - 1).reduce((sum, each) => sum + each.length + 1, column - 1);

@@ -66,7 +66,6 @@ const OPTION_NAMES = optionNames<LintProjectOptions>({
  * The rest of the project is read too, so a file gets the same diagnostics however you select it.
  *
  * Settings come from `tidelock.lint.json` in the working directory, or in the nearest parent directory that has one.
- * Advisory rules are off unless you give them a severity.
  *
  * @param paths Files, directories or glob patterns, relative to the working directory. The default is `['.']`.
  * @throws Error if a named file doesn't exist, no path matches any file, or the configuration is invalid.
@@ -103,7 +102,6 @@ export function describeSkippedFiles(skipped: readonly string[]): readonly strin
 export async function checkProject(
   paths: readonly string[],
   options: LintProjectOptions,
-  { showsAdvisories = false } = {},
 ): Promise<CheckResult & Pick<LintProjectResult, 'notices'>> {
   if (!Array.isArray(paths)) throw new TypeError("lintProject takes an array of paths, such as ['src']");
   checkOptions(options, OPTION_NAMES, { ownerName: 'lintProject' });
@@ -122,7 +120,7 @@ export async function checkProject(
     'all',
     (notice) => notices.push(notice),
   );
-  const linters = new Linters(settings, '.', { showsAdvisories });
+  const linters = new Linters(settings, '.');
   const stdin = onDisk.some(({ path }) => path === '-') ? await readText('-', 'the script') : undefined;
   const check = (files: readonly FoundFile[]): CheckResult => {
     const enclosingProject = findEnclosingProject(

@@ -46,7 +46,7 @@ describe('diagnostics', () => {
       'a.lua',
       '--- @include "lib/take"\nreturn take(KEYS[1])',
     ],
-    ['include those of advisory rules', 'a.lua', "return ARGV[1] .. '\\x1e'", '1:19 unknown-escape'],
+    ['include an unknown escape', 'a.lua', "return ARGV[1] .. '\\x1e'", '1:19 unknown-escape'],
     ['report a missing included file', 'a.lua', '--- @include "lib/tak"\nreturn 1', `1:1 the included file`],
     [
       'are not reported for Lua files unrelated to Redis',

@@ -67,14 +67,14 @@ export class Project {
 
   #readLinters(directory: string): Linters {
     try {
-      const linters = new Linters({}, directory, { showsAdvisories: true });
+      const linters = new Linters({}, directory);
       this.#lastWarning = undefined;
       return linters;
     } catch (error) {
       const warning = `${describeSystemError(error)}. Until you fix it, scripts are checked with the default settings.`;
       if (this.#lastWarning !== warning) this.#warn(warning);
       this.#lastWarning = warning;
-      return new Linters({}, '/', { showsAdvisories: true });
+      return new Linters({}, '/');
     }
   }
 
