@@ -228,19 +228,20 @@ describe('a read-write lock', () => {
   it.each([
     ['readers', { writer: 'string', readers: 'hash field' }, "didn't recognise any reader"],
     ['writers', { writer: 'hash field', readers: 'set' }, "didn't recognise any key"],
-  ] as const)("isn't blamed for %s that the adapter doesn't recognise", async (_, types, warning) => {
-    const { errors, skipped, warnings } = await runSuite(readWriteLockIn(types), { seeds: SEEDS });
-    expect(errors).toEqual({});
-    expect(skipped).toHaveProperty('readers-writers');
-    expect(warnings).toContainEqual(expect.stringContaining(warning));
+  ] as const)("isn't tested with %s that the adapter doesn't recognise", async (_, types, message) => {
+    const { errors } = await runSuite(readWriteLockIn(types), { seeds: SEEDS });
+    expect(errors['readers-writers']?.message).toContain(message);
   });
 
   it.each(['set', 'hash field'] as const)(
     'gets a readEntry line that finds its readers in a %s',
     async (readers) => {
       const adapter = readWriteLockIn({ writer: 'string', readers });
-      const { warnings } = await runSuite(adapter, { seeds: 3 });
-      const { errors, skipped } = await runSuite({ ...adapter, ...pasteLastLine(warnings[0]) }, { seeds: 3 });
+      const { exclusion } = (await runSuite(adapter, { seeds: 3 })).errors;
+      const { errors, skipped } = await runSuite(
+        { ...adapter, ...pasteLastLine(exclusion?.message) },
+        { seeds: 3 },
+      );
       expect(errors).toEqual({});
       expect(skipped).not.toHaveProperty('readers-writers');
     },
@@ -280,8 +281,17 @@ describe("a lock whose keys the adapter doesn't recognise", () => {
     ['only a TTL', {}],
     ['a heartbeat', { heartbeatTtls: 1 / 3 }],
     ['a TTL of an hour', { fixedTtlMs: 3_600_000 }],
-  ])('fails nothing and skips what needs its keys, if it has %s', async (_, design) => {
-    const outcome = await runSuite(withoutReadEntry(lockIn('hash field', design)), { seeds: SEEDS });
+  ])('fails the suite without being blamed for a bug, if it has %s', async (_, design) => {
+    const { errors } = await runSuite(withoutReadEntry(lockIn('hash field', design)), { seeds: SEEDS });
+    expect(errors.exclusion?.message).toMatch(/^The adapter for my-lock didn't recognise any key/);
+  });
+
+  it("skips what needs its keys, if they don't contain the resource", async () => {
+    const adapter = withAcquire(withoutReadEntry(lockIn('set')), (lock, request) =>
+      lock.acquire({ ...request, resource: request.resource.toUpperCase() }),
+    );
+    const outcome = await runSuite(adapter, { seeds: SEEDS });
+    expect(outcome.warnings[0]).toMatch(/lock:R1 \(set\).*readEntry/s);
     expect(outcome.errors).toEqual({});
     for (const guarantee of ['exclusion', 'linearizable', 'deadline', 'orphans'])
       expect(outcome.skipped[guarantee]).toBe("not checked: the adapter didn't recognise the lock's keys");
@@ -313,11 +323,11 @@ describe("a lock whose keys the adapter doesn't recognise", () => {
     ['hash', lockIn('hash field')],
     ['set', lockIn('set')],
     ['zset', semaphoreInSortedSet()],
-  ])('gets a warning that names its %s, with a readEntry line that works', async (type, adapter) => {
-    const { warnings } = await runSuite(withoutReadEntry(adapter), { seeds: 1 });
-    expect(warnings).toEqual([expect.stringContaining(`it wrote lock:r1 (${type}).`)]);
+  ])('gets an error that names its %s, with a readEntry line that works', async (type, adapter) => {
+    const { errors } = await runSuite(withoutReadEntry(adapter), { seeds: 1 });
+    expect(errors.exclusion?.message).toContain(`it wrote lock:r1 (${type}).`);
     const outcome = await runSuite(
-      { ...withoutReadEntry(adapter), ...pasteLastLine(warnings[0]) },
+      { ...withoutReadEntry(adapter), ...pasteLastLine(errors.exclusion?.message) },
       { seeds: 3 },
     );
     expect(outcome.errors).toEqual({});
@@ -328,16 +338,8 @@ describe("a lock whose keys the adapter doesn't recognise", () => {
     const adapter = withAcquire(withoutReadEntry(lockIn('set')), (lock, request) =>
       request.ttlMs < 5_000 ? Promise.reject(new RangeError('the TTL is too short')) : lock.acquire(request),
     );
-    const { warnings } = await runSuite(adapter, { seeds: 1, space: { instances: [1], ttlMs: [5_000] } });
-    expect(warnings[0]).toContain('readEntry: (key');
-  });
-
-  it("is pointed to readEntry if its key doesn't contain the resource", async () => {
-    const adapter = withAcquire(withoutReadEntry(lockIn('set')), (lock, request) =>
-      lock.acquire({ ...request, resource: request.resource.toUpperCase() }),
-    );
-    const { warnings } = await runSuite(adapter, { seeds: 1 });
-    expect(warnings[0]).toMatch(/lock:R1 \(set\).*readEntry/s);
+    const { errors } = await runSuite(adapter, { seeds: 1, space: { instances: [1], ttlMs: [5_000] } });
+    expect(errors.exclusion?.message).toContain('readEntry: (key');
   });
 
   it('gets an annotation on GitHub', async () => {

@@ -280,9 +280,9 @@ describe('a member that the default workload ignores', () => {
     },
   );
 
-  it('warns if nobody is ever elected', async () => {
-    const { warnings } = await check({ head: `${HEAD} exports.elect = () => async () => {};` }, { seeds: 1 });
-    expect(warnings[0]).toMatch(/^No call to elect succeeded/);
+  it('fails if nobody is ever elected', async () => {
+    const { errors } = await check({ head: `${HEAD} exports.elect = () => async () => {};` }, { seeds: 1 });
+    expect(errors.exclusion?.message).toMatch(/^No call to elect succeeded/);
   });
 
   it('is left out, with a note, if the habits are given without it', async () => {

@@ -66,19 +66,19 @@ export class TtlValidator {
     return `${this.#library} acquired a lock for ${formatDuration(askedUs)}, but renewed it with a TTL of only ${formatDuration(sentUs)}. Check that it doesn't pass seconds where Redis expects milliseconds.`;
   }
 
-  get warnings(): readonly string[] {
+  get gaps(): readonly string[] {
     const library = this.#library;
-    const warnings: string[] = [];
+    const gaps: string[] = [];
     if (this.#longTtl !== undefined) {
       const { sentUs, askedUs } = this.#longTtl;
-      warnings.push(
-        `${library} set a TTL of about ${formatDuration(sentUs)} when it was asked for ${formatDuration(askedUs)}. \`orphans\` accepted that TTL, so check its unit. Faults are sized by the requested TTL, so bugs that need an expired key may have been missed. To find them, make your lock use the ttlMs that it is given.`,
+      gaps.push(
+        `${library} set a TTL of about ${formatDuration(sentUs)} when it was asked for ${formatDuration(askedUs)}. Check its unit. Faults are sized by the requested TTL, so none outlasted the key. Make your lock use the ttlMs that it is given. If it adds a margin on purpose, pass a TTL of at least twice that margin, as in space: { ttlMs: [30_000] }.`,
       );
     }
     if (this.#hasExtendSucceeded && !this.#hasFullRenewal && this.#shortRenewal === undefined)
-      warnings.push(
+      gaps.push(
         `Calls to extend succeeded for ${library}, but none changed its key's TTL. Check that it renews the key.`,
       );
-    return warnings;
+    return gaps;
   }
 }

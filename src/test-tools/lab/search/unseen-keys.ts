@@ -1,4 +1,4 @@
-/** Writes the warning for a lock whose keys the adapter doesn't recognise, with the line that would recognise them. */
+/** Describes a lock whose keys the adapter doesn't recognise, with the line that would recognise them. */
 
 import type { WrittenKey } from '../instance/server.ts';
 import { type Plan, planOf } from '../run/plan.ts';
@@ -16,12 +16,18 @@ const CONSEQUENCES = {
     "didn't recognise any reader, so `readers-writers` wasn't fully checked, and `deadline` and `orphans` only checked writers.",
 };
 
+export interface UnseenKeys {
+  readonly description: string;
+  /** Whether the adapter could recognise the keys. The lab can't watch a counter or a list. */
+  readonly isWatchable: boolean;
+}
+
 /** Lets two clients take the lock in one mode without any fault, and describes what they have written. */
 export async function describeUnseenKeys(
   setup: LockSetup,
   { instances, topology = 'single', workload: { ttlMs } }: Plan,
   mode: keyof typeof CONSEQUENCES,
-): Promise<string> {
+): Promise<UnseenKeys> {
   const { adapter } = setup;
   const writes: WrittenKey[] = [];
   const workload = { rounds: 4, resources: 1, ttlMs: Math.max(ttlMs, MIN_PROBE_TTL_MS) };
@@ -32,7 +38,7 @@ export async function describeUnseenKeys(
   });
   const keys = [...new Set(writes.map(({ key, type }) => `${key} (${type})`))];
   const more = keys.length > MAX_LISTED_KEYS ? ', …' : '';
-  return [
+  const description = [
     `The adapter for ${adapter.name} ${CONSEQUENCES[mode]}`,
     `To lock '${RESOURCE}', it wrote ${keys.slice(0, MAX_LISTED_KEYS).join(', ') || 'no key'}${more}.`,
     suggestFix(
@@ -40,6 +46,10 @@ export async function describeUnseenKeys(
       adapter.readEntry === undefined ? 'add it to the adapter' : 'merge it with your readEntry',
     ),
   ].join('\n');
+  const isWatchable = writes.some(
+    ({ key, command, entries }) => key.includes(RESOURCE) && (entries.length > 0 || command === 'set'),
+  );
+  return { description, isWatchable };
 }
 
 function suggestFix(writes: readonly WrittenKey[], action: string): string {
