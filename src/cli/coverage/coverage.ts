@@ -92,7 +92,7 @@ export async function runWithCoverage(command: readonly string[], options: Cover
     root,
     console.error,
   );
-  const { files, unmatchedScripts } = coverageOfFiles(scripts, project(), console.error);
+  const { files, unmatchedScripts } = coverageOfFiles(scripts, project());
   if (files.length === 0) console.error(NO_FILES_MESSAGE);
   writeReports(files, project(), options);
   for (const stale of findStaleModules(

@@ -1,8 +1,10 @@
 /** Matches the scripts that ran to a project's files, and adds the scripts that never ran with no hits. */
 
+import { tryOrUndefined } from '../../base/error.ts';
 import { createEmptyCoverage } from '../../embedded/scripting/coverage/empty-coverage.ts';
 import type { ScriptCoverage } from '../../embedded/scripting/coverage/script-coverage.ts';
 import type { LineMap } from '../../embedded/scripting/include/locate-source.ts';
+import { blankCommentsAndStrings } from '../lint/syntax/code-only.ts';
 import { placeholderCode } from '../lint/syntax/placeholder.ts';
 import { assembleScript } from '../project/embedded/assembled-script.ts';
 import type { EmbeddedScript } from '../project/embedded/embedded-script.ts';
@@ -10,13 +12,10 @@ import type { Fragment } from '../project/embedded/source/fragment.ts';
 import type { LuaFile, Project } from '../project/project.ts';
 import { FileCoverage } from './file-coverage.ts';
 
-export type Warn = (message: string) => void;
-
 /** Computes each file's coverage, and collects the scripts that match no file. */
 export function coverageOfFiles(
   scripts: readonly ScriptCoverage[],
   project: Pick<Project, 'findSourceFiles' | 'scripts' | 'luaFiles'>,
-  warn: Warn,
 ): { readonly files: readonly FileCoverage[]; readonly unmatchedScripts: readonly string[] } {
   const files = new Map<string, FileCoverage>();
   const fileAt = (path: string): FileCoverage => {
@@ -36,54 +35,73 @@ export function coverageOfFiles(
     ...project.luaFiles.filter(({ path }) => !files.has(path)).map(fromLuaFile),
     ...project.scripts.map(fromEmbeddedScript),
   ];
-  for (const { location, source, lineMapsByFile } of unrun) {
-    const coverage = unexecutedCoverageOf(source, location, warn);
-    if (coverage === undefined) continue;
-    for (const [path, map] of lineMapsByFile) fileAt(path).addUnexecuted(coverage, map);
+  const uncompiled: UnexecutedScript[] = [];
+  for (const script of unrun) {
+    const coverage = tryOrUndefined(() => createEmptyCoverage(script.source));
+    if (coverage === undefined) uncompiled.push(script);
+    else for (const [path, map] of script.lineMapsByFile) fileAt(path).addUnexecuted(coverage, map);
   }
-  for (const script of project.scripts) warnAboutDynamicScript(script, files, warn);
+  // Without its compiled code, every known line of a script counts as missed. Otherwise 100% would be reached without it.
+  for (const { source, lineMapsByFile } of selectUnreported(uncompiled, unrun, files)) {
+    const lines = listCodeLines(source).map((line) => ({ line, hits: 0 }));
+    for (const [path, map] of lineMapsByFile)
+      fileAt(path).addUnexecuted({ lines, functions: [], branches: [] }, map);
+  }
   return {
     files: [...files.values()].sort((a, b) => (a.path < b.path ? -1 : 1)),
     unmatchedScripts: [...unmatchedScripts],
   };
 }
 
-/**
- * Warns about a script that never ran and whose text is only known at run time. It has no lines in the report, so 100%
- * would be misleading.
- */
-function warnAboutDynamicScript(
-  { isSentToRedis, dynamicFragments: [unknown], origins }: EmbeddedScript,
+/** Selects the scripts that have no line in the report yet, apart from lines that they share with other scripts. */
+function selectUnreported(
+  scripts: readonly UnexecutedScript[],
+  all: readonly UnexecutedScript[],
   files: ReadonlyMap<string, FileCoverage>,
-  warn: Warn,
-): void {
-  if (!isSentToRedis || unknown === undefined) return;
-  const own = origins.filter(({ file }) => file === unknown.file.path);
-  const counted = new Set(files.get(unknown.file.path)?.lines.map(([line]) => line));
-  if (own.some(({ line }) => counted.has(line))) return;
-  const { file, line } = unknown.file.positionOf(unknown.offset);
-  warn(`${file}:${line} is not in the report: it never ran, and part of its text is only known at run time`);
+): readonly UnexecutedScript[] {
+  const reported = new Set(
+    [...files].flatMap(([path, { lines }]) => lines.map(([line]) => `${path}:${line}`)),
+  );
+  const scriptCounts = new Map<string, number>();
+  for (const place of all.flatMap(listPlaces)) scriptCounts.set(place, (scriptCounts.get(place) ?? 0) + 1);
+  return scripts.filter((script) => {
+    const places = listPlaces(script);
+    const own = places.filter((place) => scriptCounts.get(place) === 1);
+    return script.isCertain && !(own.length > 0 ? own : places).some((place) => reported.has(place));
+  });
+}
+
+/** Lists a script's lines as `path:line`. Those of a Lua file are left out, because it is only listed if it never ran. */
+function listPlaces({ lineMapsByFile }: UnexecutedScript): readonly string[] {
+  return [...lineMapsByFile].flatMap(([path, map]) =>
+    [...new Set(map?.values())].map((line) => `${path}:${line}`),
+  );
+}
+
+function listCodeLines(source: string): readonly number[] {
+  return blankCommentsAndStrings(source)
+    .split('\n')
+    .flatMap((code, index) => (code.trim() === '' ? [] : index + 1));
 }
 
 /** A script that may never have run, with a map from its lines to the lines of each source file. */
 interface UnexecutedScript {
-  /** The script's location for messages. Undefined if the string may not be a script at all. */
-  readonly location: string | undefined;
+  /** False if the string may not be a script at all. */
+  readonly isCertain: boolean;
   readonly source: string;
   readonly lineMapsByFile: ReadonlyMap<string, LineMap | undefined>;
 }
 
 function fromLuaFile({ path, source }: LuaFile): UnexecutedScript {
   return {
-    location: path,
+    isCertain: true,
     source: source.replace(/^#!.*/, ''),
     lineMapsByFile: new Map([[path, undefined]]),
   };
 }
 
 export function fromEmbeddedScript({
-  file,
-  origins,
+  isSentToRedis,
   isCertainlyLua,
   dynamicFragments,
   fragments,
@@ -102,25 +120,6 @@ export function fromEmbeddedScript({
     const own = lineMapsByFile.get(origin.file) ?? new Map<number, number>();
     lineMapsByFile.set(origin.file, own.set(i + 1, origin.line));
   });
-  const location =
-    isCertainlyLua && dynamicFragments.length === 0 ? `${file}:${origins[0]?.line}` : undefined;
-  return { location, source: text.replace(/^\s*#!.*/, ''), lineMapsByFile };
-}
-
-/**
- * Returns the coverage of a script that never ran: all its lines, functions and branches, each with zero hits. Returns
- * undefined if the script doesn't compile.
- */
-function unexecutedCoverageOf(
-  source: string,
-  place: string | undefined,
-  warn: Warn,
-): ScriptCoverage | undefined {
-  try {
-    return createEmptyCoverage(source);
-  } catch (error) {
-    if (place !== undefined)
-      warn(`${place} is not in the report: it never ran, and does not compile (${(error as Error).message})`);
-    return undefined;
-  }
+  const isCertain = dynamicFragments.length === 0 ? isCertainlyLua : isSentToRedis;
+  return { isCertain, source: text.replace(/^\s*#!.*/, ''), lineMapsByFile };
 }

@@ -13,7 +13,7 @@ import { readSourceOrEmpty } from '../project/file/read-text.ts';
 import { Project } from '../project/project.ts';
 import { findStaleModules } from '../script-module/generated-module.ts';
 import { type IstanbulFile, mergeLuaCoverage } from './istanbul.ts';
-import { coverageOfFiles, type Warn } from './project-coverage.ts';
+import { coverageOfFiles } from './project-coverage.ts';
 
 /** The part of istanbul-lib-coverage's `CoverageMap` that is used here. */
 export interface CoverageMap {
@@ -29,7 +29,7 @@ export interface RunnerSettings {
   readonly exclude: readonly string[];
   /** Whether the user excludes a file in some other way. */
   readonly isIgnored?: (path: string) => boolean;
-  readonly warn: Warn;
+  readonly warn: (message: string) => void;
 }
 
 const DIRECTORY_ENV_NAME: typeof COVERAGE_DIRECTORY_ENV = 'TIDELOCK_COVERAGE';
@@ -86,15 +86,11 @@ export class RunnerCoverage {
     // Iterating a Set also visits the entries that are added during the loop.
     for (const name of used)
       for (const part of listIncludedFiles(name, sources.get(name) ?? '')) used.add(part);
-    const { files } = coverageOfFiles(
-      runs,
-      {
-        findSourceFiles: (text) => project.findSourceFiles(text),
-        scripts: project.scripts,
-        luaFiles: project.luaFiles.filter(({ path }) => used.has(path)),
-      },
-      warn,
-    );
+    const { files } = coverageOfFiles(runs, {
+      findSourceFiles: (text) => project.findSourceFiles(text),
+      scripts: project.scripts,
+      luaFiles: project.luaFiles.filter(({ path }) => used.has(path)),
+    });
     const report = Object.fromEntries(map.files().map((path) => [path, map.fileCoverageFor(path).toJSON()]));
     const changed = Object.values(mergeLuaCoverage(report, files, { root, scripts: project.scripts })).filter(
       (file) => file !== report[file.path],

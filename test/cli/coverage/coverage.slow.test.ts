@@ -17,13 +17,15 @@ beforeAll(async () => {
 });
 
 const table = `\
----------------|---------|----------|---------|-------------------
-File           | % Lines | % Branch | % Funcs | Uncovered Line #s
----------------|---------|----------|---------|-------------------
-All files      |      50 |       50 |     100 |
- lua/never.lua |       0 |      100 |     100 | 1
- lua/run.lua   |   66.66 |       50 |     100 | 2
----------------|---------|----------|---------|-------------------
+----------------|---------|----------|---------|-------------------
+File            | % Lines | % Branch | % Funcs | Uncovered Line #s
+----------------|---------|----------|---------|-------------------
+All files       |   33.33 |       50 |     100 |
+ lua/broken.lua |       0 |      100 |     100 | 1
+ lua/never.lua  |       0 |      100 |     100 | 1
+ lua/run.lua    |   66.66 |       50 |     100 | 2
+ open.js        |       0 |      100 |     100 | 1
+----------------|---------|----------|---------|-------------------
 `;
 
 it('reports the coverage of the scripts that a command runs', async () => {
@@ -33,9 +35,7 @@ it('reports the coverage of the scripts that a command runs', async () => {
   expect(ended).toEqual({
     code: 1,
     stdout: `2\n${table}`,
-    stderr: `lua/broken.lua is not in the report: it never ran, and does not compile (script:2: unexpected symbol near '<eof>')
-open.js:1 is not in the report: it never ran, and part of its text is only known at run time
-Coverage for lines (50%) does not meet the threshold (60%) in all files.\n`,
+    stderr: `Coverage for lines (33.33%) does not meet the threshold (60%) in all files.\n`,
   });
   expect(readFileSync(join(directory, 'out/lcov.info'), 'utf8')).toContain(
     'SF:lua/run.lua\nFNF:0\nFNH:0\nDA:1,1\nDA:2,0',

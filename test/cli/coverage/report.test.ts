@@ -2,9 +2,10 @@ import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { formatLcov } from '../../../src/cli/coverage/lcov.ts';
 import { formatTable } from '../../../src/cli/coverage/table.ts';
+import { Engine } from '../../../src/index.ts';
 import { FileCoverage } from '../../../src/script-tools/coverage/file-coverage.ts';
 import { mergeLuaCoverage } from '../../../src/script-tools/coverage/istanbul.ts';
-import { fromEmbeddedScript } from '../../../src/script-tools/coverage/project-coverage.ts';
+import { coverageOfFiles, fromEmbeddedScript } from '../../../src/script-tools/coverage/project-coverage.ts';
 import { Project } from '../../../src/script-tools/project/project.ts';
 
 function example(): readonly FileCoverage[] {
@@ -113,4 +114,17 @@ it('a script line that consists of a JavaScript template placeholder does not co
   expect(
     scripts.map((script) => [...(fromEmbeddedScript(script).lineMapsByFile.get('a.ts')?.values() ?? [])]),
   ).toEqual([[1, 4]]);
+});
+
+it.each([
+  ['misses all its known lines if it never ran', false, [2, 4, 5]],
+  ['misses no line if all of it ran', true, []],
+])('a script that only compiles with its run-time text %s', (_, hasRun, missed) => {
+  const textWith = (test: string) =>
+    `\nlocal n = redis.call('INCR', KEYS[1])\n${test}\n  redis.call('DEL', KEYS[1])\nend`;
+  const project = new Project(new Map([['a.ts', `redis.eval(\`${textWith(`\${test}`)}\`, 1, 'k');`]]), '.');
+  const engine = new Engine({ coverage: true });
+  if (hasRun) engine.call('EVAL', textWith('if n > 0 then'), 1, 'k');
+  const [file] = coverageOfFiles(engine.coverage, project).files;
+  expect(file?.lines.flatMap(([line, hits]) => (hits === 0 ? line : []))).toEqual(missed);
 });

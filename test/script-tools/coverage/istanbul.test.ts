@@ -30,7 +30,7 @@ function lineHits(statementLines: readonly number[]): Record<number, number> {
     branchMap: {},
     b: {},
   };
-  const { files } = coverageOfFiles(engine.coverage, project, expect.unreachable);
+  const { files } = coverageOfFiles(engine.coverage, project);
   const merged = mergeLuaCoverage({ '/a.js': own }, files, { root: '/', scripts: project.scripts })['/a.js']!;
   const hits: Record<number, number> = {};
   for (const [key, { start }] of Object.entries(merged.statementMap))
