@@ -8,8 +8,14 @@ import type { ServerUrl } from '../data/server-url.ts';
 import { readMonitorLine } from './monitor-line.ts';
 import { MonitoredScripts } from './monitored-scripts.ts';
 
+export interface Recording {
+  readonly scripts: readonly RecordedScript[];
+  /** False if the server closed the connection early. */
+  readonly isComplete: boolean;
+}
+
 /** Stops recording, and resolves to the scripts that ran. */
-export type StopMonitoring = () => Promise<readonly RecordedScript[]>;
+export type StopMonitoring = () => Promise<Recording>;
 
 /**
  * @param texts returns the project's scripts, to identify those that the server had already cached and MONITOR only
@@ -47,13 +53,14 @@ export async function watchServer(
     throw error;
   }
   return async () => {
-    if (!(await monitor.waitForMarker()))
+    const isComplete = await monitor.waitForMarker();
+    if (!isComplete)
       console.error(
         `${url.displayAddress} closed the connection, so scripts that ran after that were not recorded.`,
       );
     await work;
     close();
-    return recorder.takeUpdatedScripts().map(([, script]) => script);
+    return { scripts: recorder.takeUpdatedScripts().map(([, script]) => script), isComplete };
   };
 }
 

@@ -28,7 +28,7 @@ async function expectAllSeen(port: number, supportsScriptShow: boolean): Promise
   await call('FCALL', 'READ', '1', 'k');
   const scripts = await end();
   client.close();
-  const seen = scripts.map(({ source, uses }) => [
+  const seen = scripts.scripts.map(({ source, uses }) => [
     source.split("'GET'")[0]?.split('\n').at(-1),
     ...uses.map(({ line, command, touched }) =>
       command === undefined ? 'call' : [line, command, ...touched.map(({ key }) => key)].join(' '),

@@ -6,6 +6,7 @@ import { buildCommandLine, type CommandLine } from '../../support/cli/command-li
 import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const directory = createTemporaryDirectory();
+const outsideProject = createTemporaryDirectory();
 mkdirSync(join(directory, 'lua'));
 writeFileSync(
   join(directory, 'lua/copy.lua'),
@@ -70,11 +71,29 @@ it('monitors a server with --url, whichever client sends the scripts', async () 
   expect(ended).toMatchObject({ code: 1, stderr: '' });
   expect(ended.stdout).toContain('lua/copy.lua:2:19  GET user:1:copy: the key is not in KEYS');
   expect(await portable(...url, process.execPath, '-e', '0')).toEqual({
-    code: 0,
+    code: 2,
     stdout: '',
     stderr: `No script ran on 127.0.0.1:${port}.\n`,
   });
   await engine.close();
+});
+
+it.each([
+  [
+    'gives another result',
+    'dragonfly',
+    "return redis.call('GET', KEYS[1]) or 'b:' .. tonumber(ARGV[1]) / 2",
+    1,
+  ],
+  ['is only slower', 'upstash', "return redis.call('INCR', KEYS[1] .. ':x')", 0],
+])('a script that %s on %s decides the exit code', async (_, target, source, code) => {
+  const file = join(outsideProject, `${target}.lua`);
+  writeFileSync(file, source);
+  const command = [process.execPath, tidelock.path, 'eval', file, 'k', ',', '10'];
+  expect(await portable('--target', target, ...command)).toMatchObject({
+    code,
+    stdout: expect.stringContaining('differs'),
+  });
 });
 
 it("exits with the command's code if all scripts are portable, and writes the report to a file with -o", async () => {
