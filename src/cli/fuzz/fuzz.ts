@@ -18,7 +18,7 @@ import { type LocatedScript, ScriptLocator } from '../../script-tools/project/or
 import { nameScript, nameScriptByFile } from '../../script-tools/project/origin/script-name.ts';
 import { exec } from '../exec/exec.ts';
 import type { ExecOptions } from '../exec/plan.ts';
-import { collectFiles } from '../exec/test-run.ts';
+import { collectFiles, MAX_TEST_FAILURE_CODE } from '../exec/test-run.ts';
 import { findUnrunScripts } from '../portable/portable.ts';
 import type { RanSource } from '../portable/unrun-functions.ts';
 import { writeOutputFile } from '../terminal/output-file.ts';
@@ -64,8 +64,7 @@ export async function fuzz(command: readonly string[], options: FuzzOptions): Pr
       ? 'No call could be fuzzed: nothing was replayed with a change.'
       : `No script ran on tidelock. ${mayHaveMissedServer ? 'Connect your tests to REDIS_URL, or use --redirect or --port.' : "Check the command's output above."}`,
   );
-  // Keep the codes that say that the command couldn't be started.
-  if (process.exitCode !== 126 && process.exitCode !== 127) process.exitCode = EXIT_NOTHING_FUZZED;
+  if (Number(process.exitCode ?? 0) <= MAX_TEST_FAILURE_CODE) process.exitCode = EXIT_NOTHING_FUZZED;
 }
 
 /** Lints the scripts of the recorded calls, and fuzzes the calls. */
@@ -155,7 +154,10 @@ async function recordCalls(
   const ownsOutput = options.format === 'json' && options.output === undefined;
   return collectFiles<RecordedCall>((directory) => {
     process.env[FUZZ_DIRECTORY_ENV] = directory;
-    return exec(command, options, ownsOutput ? { onOutput: (_, chunk) => process.stderr.write(chunk) } : {});
+    return exec(command, options, {
+      failsIfInterrupted: true,
+      ...(ownsOutput && { onOutput: (_, chunk) => process.stderr.write(chunk) }),
+    });
   }).finally(() => delete process.env[FUZZ_DIRECTORY_ENV]);
 }
 

@@ -1,6 +1,6 @@
 /** Runs a child command with extra environment variables, passes signals on to it, and returns its exit code. */
 import type { StdioOptions } from 'node:child_process';
-import { forwardSignals, sendSignal } from './signal.ts';
+import { exitCodeOf, forwardSignals, onSignals, STOP_SIGNALS, sendSignal } from './signal.ts';
 import { startCommand } from './start-command.ts';
 
 export interface CommandOptions {
@@ -13,6 +13,8 @@ export interface CommandOptions {
   readonly signal?: AbortSignal;
   /** The command's working directory. Defaults to that of this process. */
   readonly cwd?: string;
+  /** Makes the exit code that of a stop signal, even if the command has handled it. A check that was cut short must not pass. */
+  readonly failsIfInterrupted?: boolean;
 }
 
 /**
@@ -22,7 +24,7 @@ export interface CommandOptions {
 export async function runCommand(
   args: readonly string[],
   environment: Readonly<Record<string, string>>,
-  { onOutput, signal, cwd }: CommandOptions = {},
+  { onOutput, signal, cwd, failsIfInterrupted = false }: CommandOptions = {},
 ): Promise<number> {
   const stdio: StdioOptions = onOutput === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'];
   // A command without a terminal gets its own process group, so that a signal reaches all of its processes.
@@ -35,13 +37,20 @@ export async function runCommand(
       sendSignal(isGroup ? -child.pid : child.pid, name);
   };
   const stopForwarding = forwardSignals(child, send, !isGroup);
+  let interruptedCode: number | undefined;
+  const stopWatching = onSignals(
+    failsIfInterrupted ? STOP_SIGNALS : [],
+    (name) => (interruptedCode = exitCodeOf(name)),
+  );
   const end = (): void => send('SIGTERM');
   signal?.addEventListener('abort', end);
   if (signal?.aborted) end();
   try {
-    return await exited;
+    const code = await exited;
+    return interruptedCode ?? code;
   } finally {
     stopForwarding();
+    stopWatching();
     signal?.removeEventListener('abort', end);
   }
 }

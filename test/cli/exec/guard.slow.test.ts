@@ -132,6 +132,19 @@ describe.concurrent('a command that runs tests', () => {
   });
 });
 
+it.skipIf(IS_WINDOWS).concurrent.each(['coverage', 'portable', ...sampleCases(['fuzz', 'profile'], 1)])(
+  '%s exits with 130 after Ctrl+C, even if the tests handle it',
+  async (command) => {
+    const source = `process.on('SIGINT', () => process.exit(0));
+      const redis = new (require('ioredis'))(process.env.REDIS_URL);
+      redis.eval("return redis.call('GET', KEYS[1])", 1, 'key').then(() => console.log('ready'));`;
+    const running = cli.start([command, ...node(source)], '', ENVIRONMENT, directory);
+    await running.waitForOutput(/ready/);
+    running.process.kill('SIGINT');
+    expect(await running.waitForExit()).toMatchObject({ code: 130 });
+  },
+);
+
 describe.skipIf(IS_WINDOWS).concurrent("while the developer's Redis is running", () => {
   it.each(['exec', 'coverage'])("%s doesn't run a command that isn't Node", async (command) => {
     expect(await run([command, 'sh', '-c', 'echo started'])).toEqual({
