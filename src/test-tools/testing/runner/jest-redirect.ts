@@ -73,8 +73,7 @@ function chooseRuntime(given: string | undefined, redirect: boolean): string {
   const { userRuntime } = runtimeChoices.get(given) ?? { userRuntime: given };
   const own = resolveTidelockFile(redirect ? 'jest-runtime.cjs' : 'jest-opt-out.cjs');
   const chosen = userRuntime ? writeWrapper(own, userRuntime) : own;
-  // Other projects may share a runtime that couldn't be wrapped, so it doesn't record a choice.
-  if (chosen !== userRuntime) runtimeChoices.set(chosen, { redirect, userRuntime });
+  runtimeChoices.set(chosen, { redirect, userRuntime });
   return chosen;
 }
 
@@ -86,11 +85,11 @@ function writeWrapper(own: string, given: string): string {
     mkdirSync(dirname(path), { recursive: true });
     if (tryOrUndefined(() => readFileSync(path, 'utf8')) !== source) writeFileSync(path, source);
     return path;
-  } catch {
-    process.emitWarning(
+  } catch (cause) {
+    throw new Error(
       `tidelock can't wrap your Jest runtime, because it can't write to ${dirname(path)}. ` +
-        "Redis clients reach real servers in a preset's setup files, or if you replace setupFiles.",
+        'Make that directory writable, or remove the runtime option.',
+      { cause },
     );
-    return given;
   }
 }

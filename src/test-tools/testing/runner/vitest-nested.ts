@@ -7,6 +7,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { tryOrUndefined } from '../../../base/error.ts';
 import { oncePerProcess } from '../../intercept/base/realm.ts';
+import { guardWorkersInstead } from '../redirect.ts';
 
 /** Calls `listener` once Vitest has created its projects. There is no public hook for that here, so this wraps one method. */
 export function onceProjectsExist<Vitest>(root: string, listener: (vitest: Vitest) => void): void {
@@ -26,12 +27,12 @@ export function onceProjectsExist<Vitest>(root: string, listener: (vitest: Vites
       return;
     const harness = tryOrUndefined(() => require('vitest/node').PluginHarness.prototype);
     const setVitest = harness?.setVitest;
-    if (typeof setVitest !== 'function') return warn(root);
+    if (typeof setVitest !== 'function') return guardInstead(root);
     const seen = new WeakSet<object>();
     harness.setVitest = function (vitest?: Vitest & { onAfterSetServer?(callback: () => void): void }) {
       if (vitest !== undefined && !seen.has(vitest)) {
         seen.add(vitest);
-        if (vitest.onAfterSetServer === undefined) warn(root);
+        if (vitest.onAfterSetServer === undefined) guardInstead(root);
         else vitest.onAfterSetServer(() => listener(vitest));
       }
       return setVitest.call(this, vitest);
@@ -39,9 +40,9 @@ export function onceProjectsExist<Vitest>(root: string, listener: (vitest: Vites
   });
 }
 
-function warn(root: string): void {
-  process.emitWarning(
+function guardInstead(root: string): void {
+  guardWorkersInstead(
     `tidelock can't reach the nested projects of ${root} in this version of Vitest. ` +
-      'Add the plugin to the root configuration, or their clients connect to real servers.',
+      'Move the plugin to the root configuration.',
   );
 }

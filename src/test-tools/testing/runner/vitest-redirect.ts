@@ -4,6 +4,7 @@
  */
 import { relative } from 'node:path';
 import {
+  guardWorkersInstead,
   redirectRunner,
   restoreRunnerVariables,
   unsetRunnerVariables,
@@ -178,8 +179,8 @@ function preloadInWorkers(vitest: Vitest): void {
   if (Number.parseInt(vitest.version ?? '', 10) >= 4) for (const config of covered) addPreload(config);
   else if (covered.length === inNode.length) addPreloadToPools(vitest.config);
   else if (covered.some(({ environment = 'node' }) => !BUILT_IN_ENVIRONMENTS.includes(environment)))
-    process.emitWarning(
-      "Redis clients in a custom test environment connect to real servers, because Vitest 3 shares its workers with projects that aren't redirected. " +
+    guardWorkersInstead(
+      "Redis clients in a custom test environment aren't redirected, because Vitest 3 shares its workers with projects that opted out. " +
         'Run those projects separately with --project, or upgrade to Vitest 4.',
     );
 }
@@ -224,9 +225,9 @@ export function setup({ vitest, config: root }: SetupContext = {}): void {
     preloadInWorkers(vitest);
   } else if (!hasVitestWorkspace(root)) addPreloadToPools(root);
   else
-    process.emitWarning(
+    guardWorkersInstead(
       'tidelock needs Vitest 3 or later to redirect the projects of a workspace. ' +
-        "Add the plugin to each project's own configuration, or its clients connect to real servers.",
+        "Add the plugin to each project's own configuration instead.",
     );
 }
 
