@@ -2,7 +2,6 @@
 
 import { type ByteString, fromText } from '../../base/bytes.ts';
 import { checkBoolean } from '../../base/input/option-value.ts';
-import { warn } from '../../base/input/warning.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { Session } from '../core/client/session.ts';
@@ -45,14 +44,14 @@ export class LostReplies implements ReplyLoss {
     this.#armed.add({ ...options });
   }
 
-  /** Forgets the replies that are still to be lost. It warns about each, because its test has passed without the fault. */
-  disarm(): void {
-    for (const options of this.#armed)
-      warn(
-        'TIDELOCK_MISSED_FAULT',
+  /** Forgets the replies that are still to be lost, and describes each of them. */
+  disarm(): readonly string[] {
+    const descriptions = [...this.#armed].map(
+      (options) =>
         `loseReply(${JSON.stringify(options)}) matched no command, so no reply was lost. Check the name and the key. For a command inside a script, pass 'EVAL'.`,
-      );
+    );
     this.#armed.clear();
+    return descriptions;
   }
 
   intercept(session: Session, argv: readonly ByteString[], reply: Reply): LostReplyError | undefined {

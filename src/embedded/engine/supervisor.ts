@@ -2,9 +2,11 @@
  * Supervisor: knows which process answers at an engine's address, and keeps the engine's ports and event listeners on
  * that process. It only changes through `Faults`, which most engines never load.
  */
+
 import type { Core } from '../core/core.ts';
 import type { MovableListener } from '../network/movable-listener.ts';
 import { type FaultHost, Faults, type NodeHooks } from './faults.ts';
+import { throwIfMissed } from './missed-fault.ts';
 import type { EngineOptions } from './option/engine-option.ts';
 import { type ProcessSetup, ServerProcess, type Storage } from './server-process.ts';
 
@@ -116,29 +118,28 @@ export class Supervisor implements FaultHost {
     else this.#faults.resume();
   }
 
+  /** Ends the calls of `loseReply` that haven't matched a command, and describes them. */
+  takeMissedFaults(): readonly string[] {
+    return this.#faults?.connections.lostReplies?.disarm() ?? [];
+  }
+
   /** Undoes the faults that a test has left in force. */
   clearFaults(): Promise<void> | undefined {
     return (this.isHealthy ? this.#faults : this.faults)?.clear();
   }
 
-  /** Closes the ports, saves the data and stops every process. @throws Error if the data can't be saved */
+  /** Closes the ports, saves the data and stops every process. @throws Error if the data can't be saved, or a fault has missed */
   close(): Promise<void> {
     this.isClosed = true;
     this.#closing ??= this.#shutDown().finally(() => (this.#closing = undefined));
     return this.#closing;
   }
 
-  /** Turns a closed engine into a killed one without ports, which can restart. */
-  async reopen(): Promise<void> {
-    await this.#closing;
-    this.#ports.clear();
-    this.process.kill();
-    this.isClosed = false;
-  }
-
   async #shutDown(): Promise<void> {
+    const missed = this.takeMissedFaults();
     if (this.#faults !== undefined) await this.#faults.close();
     await Promise.all([...this.#ports].map((port) => port.close()));
     await this.process.close();
+    throwIfMissed(missed);
   }
 }

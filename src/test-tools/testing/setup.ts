@@ -5,6 +5,7 @@
 import { type AddressInfo, createServer } from 'node:net';
 import { type ByteString, toText } from '../../base/bytes.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
+import { throwIfMissed } from '../../embedded/engine/missed-fault.ts';
 import type { Snapshot } from '../../embedded/engine/snapshot.ts';
 import type { ListenOptions, Server } from '../../embedded/network/server.ts';
 import { usesUpstash } from '../../embedded/upstash/environment.ts';
@@ -44,11 +45,15 @@ export async function setUpTestServer(
     wasHealthy = engine.supervisor.isHealthy;
   });
   afterEach(async () => {
-    servers.missedFaults.report();
+    const missed = [
+      ...servers.missedFaults.take(),
+      ...(wasHealthy ? engine.supervisor.takeMissedFaults() : []),
+    ];
     // A fault from `beforeAll` stays, like the data that was written there.
     const reopening = wasHealthy && engine.supervisor.clearFaults();
     rollBack(engine, before);
     await reopening;
+    throwIfMissed(missed);
   });
 
   const serve = async (options: ListenOptions, announce: (port: number) => void): Promise<void> => {

@@ -48,13 +48,25 @@ describe('a restart', () => {
     expect([engine.call('TTL', 'session'), engine.call('FCALL', 'one', 0)]).toEqual([70, 1]);
   });
 
-  it("goes back to the constructor's settings if the memory is lost", async () => {
+  it("goes back to the constructor's settings, except with settings: 'kept'", async () => {
     const engine = new Engine({ config: { maxmemory: 5_000_000 } });
     engine.call('CONFIG', 'SET', 'maxmemory', 7_000_000);
-    await engine.restart();
+    await engine.restart({ settings: 'kept' });
     expect(engine.call('CONFIG', 'GET', 'maxmemory')).toEqual({ maxmemory: '7000000' });
-    await engine.restart({ memory: 'lost' });
+    await engine.restart();
     expect(engine.call('CONFIG', 'GET', 'maxmemory')).toEqual({ maxmemory: '5000000' });
+  });
+
+  it('keeps users and passwords together with the data', async () => {
+    const engine = new Engine();
+    engine.call('ACL', 'SETUSER', 'app', 'on', '>secret');
+    engine.call('CONFIG', 'SET', 'requirepass', 'other');
+    const users = engine.call('ACL', 'LIST');
+    await engine.restart();
+    expect(engine.call('ACL', 'LIST')).toEqual(users);
+    expect(engine.call('CONFIG', 'GET', 'requirepass')).toEqual({ requirepass: 'other' });
+    await engine.restart({ memory: 'lost' });
+    expect(engine.call('ACL', 'USERS')).toEqual(['default']);
   });
 
   it("keeps the settings without the data, with settings: 'kept'", async () => {

@@ -62,11 +62,7 @@ reproduce(
     if (isFixed) client.on('ready', enable);
     const changed: string[] = [];
     await subscriber.subscribe('__keyevent@0__:set', (key) => changed.push(key));
-    await Promise.all([
-      nextEvent(client, 'ready'),
-      nextEvent(subscriber, 'ready'),
-      servers.restart(URL, { settings: 'lost' }),
-    ]);
+    await Promise.all([nextEvent(client, 'ready'), nextEvent(subscriber, 'ready'), servers.restart(URL)]);
     await client.set('cart', '1');
     await subscriber.ping();
     return changed;
