@@ -6,7 +6,6 @@
 import type { Core } from '../core/core.ts';
 import type { MovableListener } from '../network/movable-listener.ts';
 import { type FaultHost, Faults, type NodeHooks } from './faults.ts';
-import { throwIfMissed } from './missed-fault.ts';
 import type { EngineOptions } from './option/engine-option.ts';
 import { type ProcessSetup, ServerProcess, type Storage } from './server-process.ts';
 
@@ -142,4 +141,13 @@ export class Supervisor implements FaultHost {
     await this.process.close();
     throwIfMissed(missed);
   }
+}
+
+/**
+ * Fails a test whose simulated faults affected nothing, because it would pass without any error handling.
+ * @throws Error with the code `TIDELOCK_MISSED_FAULT` if there are any descriptions
+ */
+export function throwIfMissed(descriptions: readonly string[]): void {
+  if (descriptions.length > 0)
+    throw Object.assign(new Error(descriptions.join('\n')), { code: 'TIDELOCK_MISSED_FAULT' });
 }

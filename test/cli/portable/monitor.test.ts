@@ -26,9 +26,9 @@ async function expectAllSeen(port: number, supportsScriptShow: boolean): Promise
   await call('EVALSHA', known, '1', 'k');
   await call('EVALSHA', unknown, '1', 'k');
   await call('FCALL', 'READ', '1', 'k');
-  const scripts = await end();
+  const { scripts } = await end();
   client.close();
-  const seen = scripts.scripts.map(({ source, uses }) => [
+  const seen = scripts.map(({ source, uses }) => [
     source.split("'GET'")[0]?.split('\n').at(-1),
     ...uses.map(({ line, command, touched }) =>
       command === undefined ? 'call' : [line, command, ...touched.map(({ key }) => key)].join(' '),
@@ -76,5 +76,5 @@ it('gives advice if the server denies MONITOR, and stops cleanly if the server s
   await expect(watch(port, 'bob:pw@')).rejects.toThrow(/rejected ECHO: NOPERM /);
   const end = await watch(port);
   await engine.close();
-  expect(await end()).toEqual([]);
+  expect(await end()).toEqual({ scripts: [], isComplete: false });
 });

@@ -9,7 +9,7 @@ const COPY = "redis.call('HSET', KEYS[2], k, v)";
 const loop = (reply: string, body: string): string =>
   `local reply, out = ${reply}, {} for k, v in pairs(reply) do ${body} end return out`;
 const messagesFor = (source: string): readonly string[] =>
-  lintScript(source, { rules: { 'flat-list-loop': 'warning' } })
+  lintScript(source)
     .filter(({ rule }) => rule === 'flat-list-loop')
     .map(({ message }) => message);
 
@@ -88,8 +88,4 @@ it('reports a loop that builds a map for cjson.encode, which then returns an arr
   engine.call('HSET', 'hash', 'field', 'value');
   expect(engine.call('EVAL', source, 1, 'hash')).toBe('["field","value"]');
   expect(messagesFor(source)).toHaveLength(1);
-});
-
-it('is off unless you give it a severity', () => {
-  expect(lintScript(loop(HGETALL, COPY))).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { lintProject, lintScript } from '../../../../src/lint.ts';
 
 const linesFor = (source: string): readonly number[] =>
-  lintScript(source, { rules: { 'timestamp-member': 'warning' } })
+  lintScript(source)
     .filter(({ rule }) => rule === 'timestamp-member')
     .map(({ line }) => line);
 
@@ -48,7 +48,6 @@ it.each([
   ['microtime.now()', 0],
 ])('in a source file that passes %s, reports %i diagnostics', async (clock, count) => {
   const { diagnostics } = await lintProject(['app.js'], {
-    rules: { 'timestamp-member': 'warning' },
     contents: { 'app.js': `redis.eval(\`${window({})}\`, 1, key, ${clock});` },
   });
   expect(diagnostics.filter(({ rule }) => rule === 'timestamp-member')).toHaveLength(count);
@@ -56,5 +55,5 @@ it.each([
 
 it('finishes checking a generated script with thousands of ZADD calls', () => {
   const source = "redis.call('ZADD', KEYS[1], ARGV[1], ARGV[1])\n".repeat(1500);
-  expect(lintScript(source, { rules: { 'timestamp-member': 'warning' } })).toEqual([]);
+  expect(lintScript(source)).toEqual([]);
 });

@@ -4,7 +4,7 @@ import { Engine } from '../../../../src/index.ts';
 import { lintScript } from '../../../../src/lint.ts';
 
 const messagesFor = (source: string): readonly string[] =>
-  lintScript(source, { rules: { 'unescaped-pattern': 'warning' } })
+  lintScript(source)
     .filter(({ rule }) => rule === 'unescaped-pattern')
     .map(({ message }) => message);
 const READ = "local text = redis.call('GET', KEYS[1]) or ''";

@@ -4,7 +4,7 @@ import { Engine } from '../../../../src/index.ts';
 import { lintScript } from '../../../../src/lint.ts';
 
 const messagesFor = (code: string): readonly string[] =>
-  lintScript(`local time = redis.call('TIME') ${code}`, { rules: { 'unpadded-time': 'warning' } })
+  lintScript(`local time = redis.call('TIME') ${code}`)
     .filter(({ rule }) => rule === 'unpadded-time')
     .map(({ message }) => message);
 
@@ -52,10 +52,4 @@ it('suggests milliseconds if the script takes three digits', () => {
     /string\.format.*/.exec(messagesFor('return tonumber(time[1] .. time[2]:sub(1, 3))')[0]!) ?? [];
   const engine = new Engine({ clock: 'manual', startMs: 1_800_000_000_005 });
   expect(engine.eval(`local time = redis.call('TIME') return ${advice}`)).toBe('1800000000005');
-});
-
-it('is off unless you ask for it, because the same text makes a correct token', () => {
-  const source =
-    "local time = redis.call('TIME') redis.call('HSET', KEYS[1], 'token', time[1] .. '.' .. time[2])";
-  expect(lintScript(source)).toEqual([]);
 });
