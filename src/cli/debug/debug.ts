@@ -25,10 +25,6 @@ export async function debug(
   { dap, script, port, redirect, ...options }: DebugOptions,
 ): Promise<void> {
   const [first] = args;
-  if (dap !== undefined && first !== undefined && !isScript(first))
-    throw new Error(
-      '--dap does not take a command: put it in the launch configuration instead, as in "command": "npm test"',
-    );
   if (dap !== undefined) await serveDebugAdapter(dap);
   else if (first === undefined)
     throw new Error(

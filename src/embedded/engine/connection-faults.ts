@@ -2,6 +2,7 @@
  * ConnectionFaults: half-open connections and lost replies. These are faults of the network between an engine and its
  * clients, so they outlast its restarts and failovers.
  */
+import { throwIfMissed } from '../../base/input/missed-fault.ts';
 import type { Core } from '../core/core.ts';
 import type { LoseReplyOptions } from './fault-option.ts';
 import { LostReplies } from './lost-replies.ts';
@@ -36,6 +37,11 @@ export class ConnectionFaults {
     this.isSilencing = false;
     for (const breakConnection of this.#breakers) breakConnection();
     this.#breakers.clear();
+  }
+
+  /** @throws Error if a call of `loseReply` has matched no command */
+  checkMissed(): void {
+    throwIfMissed(this.lostReplies?.disarm() ?? []);
   }
 
   /** @throws TypeError if no request could match */

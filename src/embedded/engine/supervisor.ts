@@ -135,19 +135,9 @@ export class Supervisor implements FaultHost {
   }
 
   async #shutDown(): Promise<void> {
-    const missed = this.takeMissedFaults();
     if (this.#faults !== undefined) await this.#faults.close();
     await Promise.all([...this.#ports].map((port) => port.close()));
     await this.process.close();
-    throwIfMissed(missed);
+    this.#faults?.connections.checkMissed();
   }
-}
-
-/**
- * Fails a test whose simulated faults affected nothing, because it would pass without any error handling.
- * @throws Error with the code `TIDELOCK_MISSED_FAULT` if there are any descriptions
- */
-export function throwIfMissed(descriptions: readonly string[]): void {
-  if (descriptions.length > 0)
-    throw Object.assign(new Error(descriptions.join('\n')), { code: 'TIDELOCK_MISSED_FAULT' });
 }

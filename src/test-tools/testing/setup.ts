@@ -4,9 +4,9 @@
  */
 import { type AddressInfo, createServer } from 'node:net';
 import { type ByteString, toText } from '../../base/bytes.ts';
+import { throwIfMissed } from '../../base/input/missed-fault.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
 import type { Snapshot } from '../../embedded/engine/snapshot.ts';
-import { throwIfMissed } from '../../embedded/engine/supervisor.ts';
 import type { ListenOptions, Server } from '../../embedded/network/server.ts';
 import { usesUpstash } from '../../embedded/upstash/environment.ts';
 import { rollBack } from './fault/roll-back.ts';

@@ -34,6 +34,10 @@ const listFailures = async (adapter: LabAdapter<BasicLock>, options = {}) =>
   Object.keys((await runSuite(adapter, { seeds: SEEDS, ...options })).errors);
 const withoutReadEntry = ({ readEntry: _, ...adapter }: ClientAdapter<BasicLock>) => adapter;
 const pasteLastLine = (warning = '') => new Function(`return { ${warning.split('\n').at(-1)} }`)();
+const lockWithoutResourceInKey = () =>
+  withAcquire(withoutReadEntry(lockIn('set')), (lock, request) =>
+    lock.acquire({ ...request, resource: request.resource.toUpperCase() }),
+  );
 
 function withAcquire(
   adapter: ClientAdapter<BasicLock>,
@@ -250,7 +254,9 @@ describe('a read-write lock', () => {
   it("isn't blamed for an unrelated set, even if readReader accepts every key", async () => {
     const onGrant = "redis.call('SADD', 'seen:' .. string.sub(KEYS[1], 6), ARGV[1])";
     const adapter = readWriteLockIn({ writer: 'string', readers: 'set' }, { onGrant });
-    expect(await listFailures(adapter)).toEqual([]);
+    const { errors } = await runSuite(adapter, { seeds: SEEDS });
+    const headlines = new Set(Object.values(errors).map(({ message }) => message.split(',')[0]));
+    expect([...headlines]).toEqual(["The adapter for my-lock didn't recognise any reader"]);
   });
 });
 
@@ -287,10 +293,7 @@ describe("a lock whose keys the adapter doesn't recognise", () => {
   });
 
   it("skips what needs its keys, if they don't contain the resource", async () => {
-    const adapter = withAcquire(withoutReadEntry(lockIn('set')), (lock, request) =>
-      lock.acquire({ ...request, resource: request.resource.toUpperCase() }),
-    );
-    const outcome = await runSuite(adapter, { seeds: SEEDS });
+    const outcome = await runSuite(lockWithoutResourceInKey(), { seeds: SEEDS });
     expect(outcome.warnings[0]).toMatch(/lock:R1 \(set\).*readEntry/s);
     expect(outcome.errors).toEqual({});
     for (const guarantee of ['exclusion', 'linearizable', 'deadline', 'orphans'])
@@ -342,9 +345,9 @@ describe("a lock whose keys the adapter doesn't recognise", () => {
     expect(errors.exclusion?.message).toContain('readEntry: (key');
   });
 
-  it('gets an annotation on GitHub', async () => {
+  it("gets an annotation on GitHub, if they don't contain the resource", async () => {
     using write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    await runSuite(withoutReadEntry(lockIn('set')), { seeds: 1 }, { GITHUB_ACTIONS: 'true' });
+    await runSuite(lockWithoutResourceInKey(), { seeds: 1 }, { GITHUB_ACTIONS: 'true' });
     expect(write).toHaveBeenCalledWith(
       expect.stringMatching(/^::warning title=Incomplete lock test::.*readEntry/),
     );

@@ -49,7 +49,10 @@ it('pauses a running script when the editor sends a pause request', async () => 
 
 it('rejects a command after --dap, because the editor provides the program', async () => {
   const { code, stderr } = await tidelock.run(['debug', '--dap', '--', 'npm', 'test']);
-  expect([code, stderr]).toEqual([1, expect.stringContaining('--dap does not take a command')]);
+  expect([code, stderr]).toEqual([
+    1,
+    expect.stringContaining('with --dap, your editor chooses what to debug'),
+  ]);
 });
 
 it("exits with code 1 if the input isn't the Debug Adapter Protocol", async () => {

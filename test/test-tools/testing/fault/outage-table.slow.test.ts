@@ -116,16 +116,21 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await open({ enableReadyCheck: false }).send('GET', 'key');
     },
   },
-  'A restart that forgets its settings': {
-    password: 'default-secret',
-    async play({ run, open, client, engine }) {
-      await client.send('ACL', 'SETUSER', 'app', 'on', '>secret', '+@all');
+  'A restart forgets `CONFIG SET`': {
+    async play({ run, client, engine }) {
       await client.send('CONFIG', 'SET', 'notify-keyspace-events', 'KEA');
-      expect(await open({ username: 'app', password: 'secret' }).send('PING')).toBe('PONG');
       await run();
       expect(engine.call('CONFIG', 'GET', 'notify-keyspace-events')).toEqual({
         'notify-keyspace-events': '',
       });
+    },
+  },
+  'A restart forgets `ACL SETUSER`': {
+    password: 'default-secret',
+    async play({ run, open, client }) {
+      await client.send('ACL', 'SETUSER', 'app', 'on', '>secret', '+@all');
+      expect(await open({ username: 'app', password: 'secret' }).send('PING')).toBe('PONG');
+      await run();
     },
   },
   'A planned failover': {
