@@ -24,6 +24,7 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   LockLost: [{ resources: ['a'], reason: 'expired', atMs: 0 }],
   LockUnavailable: [{ resources: ['a'], reason: 'refused', verdicts: [], quorum: 1, attempts: 1 }],
   GuaranteeViolation: [{}, undefined, 'a message'],
+  NoVerdict: ['a message', { causes: [] }],
   RaceFound: ['a message', { schedule: 'ab' }],
 };
 

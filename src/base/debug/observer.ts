@@ -48,6 +48,8 @@ export interface ObservedClient<Request, Lock> {
     readonly cancellations: { readonly isClosed: boolean };
   };
   acquireValidated(request: Request): Promise<Lock>;
+  /** Makes later calls ignore the earlier ones in this process that still hold a lock, or wait for one. */
+  resetLocalQueue?(): void;
 }
 
 export interface ObservedRequest {

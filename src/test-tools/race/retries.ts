@@ -5,6 +5,7 @@
 import { realSetImmediate } from '../../base/event-loop.ts';
 import { parseFrames } from '../simulation/stack-frame.ts';
 import { listPossibleTests, type RunnerTest } from './environment.ts';
+import { NoVerdict } from './report/no-verdict.ts';
 import { RaceFound } from './report/race-found.ts';
 import { UnconfirmedFailure } from './run/confirmation.ts';
 import { isUserFrame } from './runtime/call-site.ts';
@@ -29,7 +30,7 @@ const globalState = globalThis as { [HISTORIES_KEY]?: WeakMap<RunnerTest, TestHi
 /**
  * Runs a search, unless an earlier attempt at the test has found a race with the same call.
  * @param stack the stack of the call to `explore`
- * @throws that race again. A failure that wasn't confirmed in time is thrown again unless this search is conclusive
+ * @throws that race again. A failure that couldn't be judged, or confirmed in time, is thrown again unless this search is conclusive
  */
 export async function keepFailureAcrossRetries<Result extends { readonly isConclusive: boolean }>(
   stack: string,
@@ -51,7 +52,7 @@ export async function keepFailureAcrossRetries<Result extends { readonly isConcl
     throw race;
   }
   const result = await search().catch((error: unknown) => {
-    if (error instanceof RaceFound || error instanceof UnconfirmedFailure)
+    if (error instanceof RaceFound || error instanceof NoVerdict || error instanceof UnconfirmedFailure)
       for (const { failures, retryCount } of attempts) failures.push({ ...call, retryCount, error });
     throw error;
   });

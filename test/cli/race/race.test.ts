@@ -49,6 +49,17 @@ it('exits with code 2 and explains the required export if the file has no client
   expect(code).toBe(2);
 });
 
+it("exits with code 2 and shows the steps if it can't judge, until the file exports the line that it names", async () => {
+  const source = `const take = async (redis: any) => (await redis.set('lock', 1, 'NX')) && redis.del('lock');
+export const clients = [take, take];`;
+  const [text, code] = await run(source);
+  expect(text).toMatch(/^Can't judge: .*SET lock.*result === null.*npx tidelock race \S+ --order ab\w*$/s);
+  expect(code).toBe(2);
+  process.exitCode = undefined;
+  const settled = await run(`${source}\nexport const refused = (result: unknown) => result === null;`);
+  expect(settled).toEqual([expect.stringMatching(/No race in any interleaving/), undefined]);
+});
+
 const CLIENTS = "[(redis: any) => redis.incr('a')]";
 
 it.each([

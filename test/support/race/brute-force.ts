@@ -6,7 +6,7 @@ import assert from 'node:assert';
 import fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { Engine } from '../../../src/index.ts';
-import { type ExploreOptions, explore, RaceFound } from '../../../src/race.ts';
+import { type ExploreOptions, explore, NoVerdict, RaceFound } from '../../../src/race.ts';
 import { type Form, runInForm } from './rewrites.ts';
 
 const VERBS = ['get', 'set', 'incr'] as const;
@@ -283,6 +283,7 @@ export async function compareWithBruteForce(
     ({ isComplete }): Verdict => (isComplete ? 'complete' : 'incomplete'),
     (error: Error) => {
       if (error.message.startsWith('Nothing was checked')) return 'nothing to check';
+      if (error instanceof NoVerdict) return 'incomplete';
       if (!(error instanceof RaceFound && program.usesDefaultCheck)) throw error;
       const { schedule } = error;
       if (schedule.endsWith('.')) callers = callers.filter((index) => schedule.includes('abc'.charAt(index)));

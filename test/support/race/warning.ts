@@ -1,6 +1,13 @@
-/** Reads the warning of an incomplete search. */
+/** Reads what a search says about the things that it couldn't check. */
 import { expect, vi } from 'vitest';
-import { type ExploreOptions, explore } from '../../../src/race.ts';
+import { type ExploreOptions, explore, NoVerdict } from '../../../src/race.ts';
+
+/** Expects an exploration to fail without a verdict, and returns the error's message. */
+export async function noVerdictOf(options: ExploreOptions): Promise<string> {
+  const error = await explore(options).catch((thrown) => thrown);
+  expect(error, error.message ?? error.summary).toBeInstanceOf(NoVerdict);
+  return error.message;
+}
 
 /** Expects an exploration to pass without being complete, and returns the warning that it prints. */
 export async function warningOf(options: ExploreOptions): Promise<string> {

@@ -174,7 +174,7 @@ it.each<readonly [string, (redis: Redis, user: string) => Promise<unknown>, RegE
   let limit = Number.POSITIVE_INFINITY;
   runOutOfTimeWhen(({ scheduleCount }) => scheduleCount >= limit);
   const { tried } = await explore(test);
-  // An `f` stands for an unconfirmed failure, and a `u` for a warning about an unchecked difference.
+  // An `f` stands for an unconfirmed failure, and a `u` for a difference that has left no verdict.
   let endings = '';
   for (limit = 1; limit < Math.min(tried, 40); limit++) {
     const text = await explore(test).then(
@@ -182,7 +182,7 @@ it.each<readonly [string, (redis: Redis, user: string) => Promise<unknown>, RegE
       ({ message }: Error) => message,
     );
     if (text.startsWith('A schedule failed')) endings += 'f';
-    if (text.includes('The last schedule may be a race condition')) endings += 'u';
+    if (text.startsWith("Can't judge: the last schedule may be a race condition")) endings += 'u';
   }
   expect(endings).toMatch(expected);
 });

@@ -19,7 +19,7 @@ import { traceAcquisition } from '../telemetry/acquisition-span.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 import { type RoundCollaborators, RoundRunner } from '../voting/round-runner.ts';
 import { Caller, type SharedServices } from '../wait/caller.ts';
-import { NO_TURN, type Turn } from '../wait/local-queue.ts';
+import { LocalQueue, NO_TURN, type Turn } from '../wait/local-queue.ts';
 import { inboxChannelOf } from '../wait/queue-entry.ts';
 import { acquire } from './acquisition.ts';
 import { addCause, type LockCallback, runWhileHeld, withLockScope } from './callback.ts';
@@ -60,6 +60,11 @@ export class LockCalls {
 
   acquireValidated(request: LockRequest): Promise<Lock> {
     return new Promise((resolve) => this.#admit(request, resolve));
+  }
+
+  /** For the race explorer, which stops callers halfway. They would keep their places in the queue forever. */
+  resetLocalQueue(): void {
+    this.#services.localQueue = new LocalQueue();
   }
 
   /** Starts the call. In a burst, it first waits for the rounds that are ahead of it. */

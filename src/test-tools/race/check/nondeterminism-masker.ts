@@ -1,8 +1,9 @@
 /**
  * Leaves columns, headers, messages and calls that may only read out of the default check if they differ between two
- * runs of the same schedule, as `random()` does. The check is weaker then, so the search is reported as incomplete.
+ * runs of the same schedule, as `random()` does. The search can then still find a race in the rest, but can't pass.
  */
 import { isPossibleWrite, nameOfWrite, type Write } from '../runtime/actor.ts';
+import type { Gap } from '../runtime/gap.ts';
 import { ERROR_MESSAGE_KEY } from './call-result.ts';
 import type { Outcome } from './outcome.ts';
 
@@ -19,10 +20,15 @@ export class NondeterminismMasker {
   /** The names of the parts. A column is `table.column`, and a table is listed if its number of changed rows differs. */
   readonly #ignoredPartNames = new Set<string>();
 
-  get incompleteReason(): string | undefined {
+  get gap(): Gap | undefined {
     const names = [...this.#ignoredPartNames];
     if (names.length === 0) return undefined;
-    return `${names.join(', ')} differed between two runs of the same schedule, and couldn't be compared. Reset that state in \`setup\` (for rows, set \`restoreDatabase: true\`), or check the outcome in \`finally\``;
+    return {
+      kind: 'uncomparable value',
+      problem: `${names.join(', ')} differed between two runs of the same schedule, and couldn't be compared`,
+      remedy:
+        'Reset that state in `setup` (for rows, set `restoreDatabase: true`). If it is meant to differ, check the outcome in `finally`',
+    };
   }
 
   /** Compares two runs of one schedule. Returns whether it found anything new to leave out. */

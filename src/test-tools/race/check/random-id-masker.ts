@@ -7,6 +7,7 @@
  * to retry draws more numbers, and so gets another ID than in a serial execution. For them, the second run has other seeds.
  */
 import { callerLetter } from '../runtime/actor.ts';
+import type { Gap } from '../runtime/gap.ts';
 import { listOutcomeValues, mapOutcomeValues, type Outcome } from './outcome.ts';
 
 const WORD_PATTERN = /[\w-]+/g;
@@ -26,7 +27,7 @@ interface WordOccurrence {
 
 export class RandomIdMasker {
   /** Explains a guess: a short number that keeps changing may be a random code, or state that `setup` didn't reset. */
-  incompleteReason: string | undefined;
+  gap: Gap | undefined;
   readonly #randomPositionSignatures = new Set<string>();
   /** Words that appeared in both runs of a schedule, and so aren't random. */
   readonly #stableWords = new Set(['true', 'false', 'null']);
@@ -73,7 +74,11 @@ export class RandomIdMasker {
       if (steps.length === 0 || steps.some((step) => Math.abs(step) <= MAX_COUNTER_STEP)) continue;
       this.#randomPositionSignatures.add(position);
       if (!isReseeded && !steps.some(Number.isNaN))
-        this.incompleteReason ??= `the number ${word} changes from run to run, and was taken for a random code. If it isn't one, reset it in \`setup\`. Otherwise check the outcome in \`finally\``;
+        this.gap ??= {
+          kind: 'uncomparable value',
+          problem: `the number ${word} changes from run to run, and was taken for a random code`,
+          remedy: "If it isn't one, reset it in `setup`. Otherwise check the outcome in `finally`",
+        };
     }
     return this.#randomPositionSignatures.size > size;
   }

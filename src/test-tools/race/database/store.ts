@@ -12,6 +12,8 @@ export interface Table {
    * key refers.
    */
   readonly idColumns: ReadonlyMap<string, string>;
+  /** Set if the table contains a fence's marks, which are left out of `rows`. */
+  readonly isFence?: true;
 }
 
 export type Tables = ReadonlyMap<string, Table>;

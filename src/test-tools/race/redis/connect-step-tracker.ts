@@ -7,6 +7,7 @@ import type { ClientControl } from '../../intercept/base/router.ts';
 import type { SocketEvents } from '../../simulation/network.ts';
 import type { Actor } from '../runtime/actor.ts';
 import type { VirtualClock } from '../runtime/clock.ts';
+import type { Gap } from '../runtime/gap.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 
 interface ConnectAttempt {
@@ -29,9 +30,14 @@ export class ConnectStepTracker {
     this.#runtime = runtime;
   }
 
-  get incompleteReason(): string | undefined {
+  get gap(): Gap | undefined {
     if (this.schedulesConnects !== undefined || !this.#firstSharedAttempt?.wasAwaited) return undefined;
-    return "only the first schedule connected the application's Redis client, so calls that overlap while it connects weren't tested. Close the client in `setup` to test that, or connect it there";
+    return {
+      kind: 'search limit',
+      problem:
+        "only the first schedule connected the application's Redis client, so calls that overlap while it connects weren't tested",
+      remedy: 'Close the client in `setup` to test that, or connect it there',
+    };
   }
 
   /** Returns whether this connection will be a step. */

@@ -20,7 +20,7 @@ import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { ConnectStepTracker } from './connect-step-tracker.ts';
 import { Connection, type OperationParts } from './connection.ts';
 import { DivertedSockets } from './diverted-sockets.ts';
-import { findLockRole } from './lock-scripts.ts';
+import { findLockRole, listEnteredKeys, runsLockScript, touchesFence } from './lock-scripts.ts';
 import { commandName, RequestFormatter } from './request-formatter.ts';
 import { type Argv, RedisServer, SERVER_ADDRESS } from './server.ts';
 import { SessionPeer } from './session-peer.ts';
@@ -134,6 +134,7 @@ export class RedisHost implements ExclusiveRouter {
         this.isSharedConnection(own.queueOwner) ? undefined : (access ??= this.server.predictAccess(argv)),
       stack: at < 0 ? this.runtime.captureStack() : this.#pendingCallStacks.splice(at, 1)[0]?.stack,
       lockRole,
+      isOwnScript: () => runsLockScript(argv) || touchesFence(argv) || listEnteredKeys(argv).length > 0,
       releasedLock:
         lockRole === 'release'
           ? locks.clientGrants.find(({ lock }) => argv.includes(fromText(lock.value)))

@@ -2,7 +2,7 @@
 import { ERROR_MESSAGE_KEY } from '../check/call-result.ts';
 import { type Difference, hasTtl, type Sides } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
-import { isHttpHeaderPartOfResult, type SerialOutcomes } from '../check/serial-outcomes.ts';
+import { isHttpHeaderPartOfResult, type SerialMatch, type SerialOutcomes } from '../check/serial-outcomes.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import { subtract } from '../runtime/multiset.ts';
 import { excerpt } from './excerpt.ts';
@@ -16,8 +16,21 @@ const MAX_LISTED_ITEMS = 4;
 /** The outcome of this schedule, and that of a serial execution. */
 type Contrast = readonly [found: string, expected: string];
 
+/**
+ * Picks the serial execution that a report contrasts an outcome with. If a fence has kept a failed caller from changing any data,
+ * that data is right, and the fault is the call that it had made before.
+ */
+export function pickReportedMatch(actual: Outcome, serial: SerialOutcomes): SerialMatch | undefined {
+  const closest = serial.match(actual);
+  const isOnlyCalls = ({ differences }: SerialMatch) =>
+    differences.length > 0 && differences.every((each) => each.kind === 'write' && each.actual.length > 0);
+  if (actual.uncertainCallers.length === 0 || closest?.differences.some(({ kind }) => kind === 'write'))
+    return closest;
+  return serial.compareWithEach(actual).find(isOnlyCalls) ?? closest;
+}
+
 export function describeMismatch(actual: Outcome, serial: SerialOutcomes): string {
-  const match = serial.match(actual);
+  const match = pickReportedMatch(actual, serial);
   if (match === undefined) return describeResults(actual, serial);
   const others = serial.compareEffectsWithEach(actual);
   const listPeers = (one: Difference) => others.flat().filter((other) => subjectOf(other) === subjectOf(one));

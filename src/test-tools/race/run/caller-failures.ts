@@ -7,6 +7,7 @@ import {
   isFailure,
 } from '../check/call-result.ts';
 import { type Actor, type CallOutcome, callerLetter } from '../runtime/actor.ts';
+import type { Gap } from '../runtime/gap.ts';
 
 interface CallerFailure {
   readonly callOutcome: CallOutcome;
@@ -34,11 +35,15 @@ export class CallerFailures {
   }
 
   /** An error may be the point of a test that has its own assertions, as with two wrong passwords. */
-  get coverageWarning(): string | undefined {
+  get gap(): Gap | undefined {
     const [first] = this.#alwaysFailingCallers;
     return (
-      first &&
-      `caller ${callerLetter(first[0])} ${describeCallOutcome(first[1].callOutcome)} in every schedule, so it may never reach the code that you want to test. If that is intended, turn the failure into an ordinary result in the caller`
+      first && {
+        kind: 'unreached code',
+        problem: `caller ${callerLetter(first[0])} ${describeCallOutcome(first[1].callOutcome)} in every schedule, so it may never reach the code that you want to test`,
+        remedy:
+          "If that is intended, let the caller return the failure as an ordinary result, such as the error's message",
+      }
     );
   }
 
@@ -46,7 +51,7 @@ export class CallerFailures {
   check({ usesDefaultCheck, hasSteps }: Readonly<Record<'usesDefaultCheck' | 'hasSteps', boolean>>): void {
     for (const [caller, { callOutcome, isProgrammingError }] of this.#alwaysFailingCallers) {
       const isEarly = !hasSteps && callOutcome.kind === 'threw';
-      // The `status` of a plain object may be intended, or mean something else, so it only gets the warning.
+      // The `status` of a plain object may be intended, or mean something else, so it is only a gap.
       const isCertain = callOutcome.kind === 'threw' || (callOutcome.value as CallResult).isResponse;
       if (!isEarly && !isProgrammingError && !(usesDefaultCheck && isCertain)) continue;
       const when = isEarly

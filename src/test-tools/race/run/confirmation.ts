@@ -2,7 +2,7 @@
  * Keeps a failure from being lost if the time runs out during the reruns that might excuse it.
  *
  * Some correct programs need such reruns for most of their schedules, so the timeout is likely to fall into one. Once a kind of
- * rerun has excused a failure, an interruption in it therefore only makes the search incomplete.
+ * rerun has excused a failure, an interruption in it is therefore reported as a possible race, and not as a failed schedule.
  */
 import { OutOfTime } from './budget.ts';
 

@@ -49,7 +49,7 @@ export class Doubts<Run extends { readonly outcome: Outcome | undefined }> {
     return toleratedDifferences.every((each) => this.#doubtByName.has(`${classify(each, outcome)}`));
   }
 
-  add(run: Run, { toleratedDifferences }: SerialMatch, serialOutcomes: SerialOutcomes): void {
+  add(run: Run, toleratedDifferences: readonly ToleratedDifference[], serialOutcomes: SerialOutcomes): void {
     for (const difference of toleratedDifferences) {
       const name = `${classify(difference, run.outcome)}`;
       if (!this.#doubtByName.has(name)) this.#doubtByName.set(name, { difference, run, serialOutcomes });
@@ -67,6 +67,7 @@ type KindAndSubject = readonly [kind: (typeof RANKING)[number], subject?: string
 
 function classify(guess: ToleratedDifference, outcome: Outcome | undefined): KindAndSubject {
   if (guess.kind === 'effect') return classifyEffect(guess.difference);
+  if (guess.kind === 'repeated call') return ['uncertain call', nameOfWrite(guess.write)];
   if (guess.kind === 'detail') return guess.name === ERROR_MESSAGE_KEY ? ['error'] : ['header', guess.name];
   if (guess.kind !== 'refusal') return [guess.kind];
   const error = outcome?.resultDetails[guess.caller]?.[ERROR_MESSAGE_KEY];
@@ -78,7 +79,7 @@ function classifyEffect(difference: Difference): KindAndSubject {
     return ['key', withoutIds(difference.kind === 'key' ? difference.name : '')];
   const write = (difference.actual[0] ?? difference.expected[0])!;
   if (write.kind === 'message') return ['message'];
-  return [write.kind === 'uncertain call' ? write.kind : 'call', nameOfWrite(write)];
+  return [write.kind === 'uncertain call' && !write.isUnlisted ? write.kind : 'call', nameOfWrite(write)];
 }
 
 function withoutIds(text: string): string {

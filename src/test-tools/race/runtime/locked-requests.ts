@@ -21,9 +21,11 @@ export function watchLockedRequests(runtime: RaceRuntime, patches: Patches): voi
     if (hasReported || actor === undefined || actor !== runtime.originActor) return;
     if (runtime.locks.listHeldBy(actor).length === 0) return;
     hasReported = true;
-    runtime.setAside(
-      `a caller sends ${method.toUpperCase()} ${removeSecrets(url)} under its lock. A lost lock may repeat that request, which wasn't checked. ${advice}`,
-    );
+    runtime.setAside({
+      kind: 'other I/O',
+      problem: `a caller sends ${method.toUpperCase()} ${removeSecrets(url)} under its lock. A lost lock may repeat that request, which wasn't checked`,
+      remedy: advice,
+    });
   };
   patches.intercept(globalThis, 'fetch', (original, self, args) => {
     const [input, init] = args as [Partial<Request>?, RequestInit?];
@@ -54,7 +56,7 @@ export function watchLockedRequests(runtime: RaceRuntime, patches: Patches): voi
   }
 }
 
-/** Removes the credentials and the query, because the warning ends up in CI's log. */
+/** Removes the credentials and the query, because the report ends up in CI's log. */
 function removeSecrets(url: string): string {
   return url.replace(/(?<=\/\/)[^/]*@|\?.*/g, '');
 }

@@ -6,6 +6,7 @@
 import { nextTick, realClearTimeout, realSetInterval } from '../../../base/event-loop.ts';
 import type { World } from '../../../base/world.ts';
 import { createVirtualTimers } from '../../simulation/virtual-timer.ts';
+import type { Gap } from './gap.ts';
 import type { RaceRuntime } from './race-runtime.ts';
 
 /** The fields of Node's `Timeout` class. */
@@ -25,10 +26,18 @@ interface TimerSource {
 const KEEP_ALIVE_DELAY_MS = 2 ** 31 - 1;
 /** Node's HTTP server and test runners `unref` timers of at least this long, which must stay in real time. */
 const HOUSEKEEPING_DELAY_MS = 30_000;
-const TIMER_ID_REASON =
-  "a caller converts a timer to a number, so that timer ran in real time, and its races weren't checked. Keep the object that `setTimeout` returns instead";
-const UNKNOWN_TIMERS_REASON =
-  "tidelock doesn't recognise the timers of this runtime, so sleeps in mocks and in saved functions such as `promisify(setTimeout)` weren't checked. Update tidelock, or use an LTS version of Node";
+const TIMER_ID_GAP: Gap = {
+  kind: 'pending timers',
+  problem:
+    "a caller converts a timer to a number, so that timer ran in real time, and its races weren't checked",
+  remedy: 'Keep the object that `setTimeout` returns',
+};
+const UNKNOWN_TIMERS_GAP: Gap = {
+  kind: 'pending timers',
+  problem:
+    "tidelock doesn't recognise the timers of this runtime, so sleeps in mocks and in saved functions such as `promisify(setTimeout)` weren't checked",
+  remedy: 'Update tidelock, or use an LTS version of Node',
+};
 
 /** Checks that the hook reports timers, and that their private fields mean what this module assumes. */
 function recognisesTimers(io: TimerSource): boolean {
@@ -45,7 +54,7 @@ function recognisesTimers(io: TimerSource): boolean {
 
 export function watchRealTimers(runtime: RaceRuntime, world: World, io: TimerSource): void {
   if (!recognisesTimers(io)) {
-    runtime.setAside(UNKNOWN_TIMERS_REASON);
+    runtime.setAside(UNKNOWN_TIMERS_GAP);
     return;
   }
   const { globals } = createVirtualTimers(world);
@@ -71,7 +80,7 @@ export function watchRealTimers(runtime: RaceRuntime, world: World, io: TimerSou
     const toId = timer[Symbol.toPrimitive].bind(timer);
     timer[Symbol.toPrimitive] = () => {
       hasId = true;
-      runtime.setAside(TIMER_ID_REASON);
+      runtime.setAside(TIMER_ID_GAP);
       return toId();
     };
     // Wait for a call of `unref`.

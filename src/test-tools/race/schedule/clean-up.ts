@@ -78,9 +78,11 @@ async function checkUnreferencedTimers({ runtime, quiescence }: Sandbox, actor: 
     await quiescence.settle([]);
   }
   if (actor.pendingOperations.slice(before).some((each) => each.queueRole?.() === undefined))
-    runtime.setAside(
-      `background caller ${callerLetter(actor.index)} sends commands from an \`unref\`ed timer, and those weren't checked. Call that work from a caller of its own, or don't \`unref\` the timer in the test`,
-    );
+    runtime.setAside({
+      kind: 'pending timers',
+      problem: `background caller ${callerLetter(actor.index)} sends commands from an \`unref\`ed timer, and those weren't checked`,
+      remedy: "Call that work from a caller of its own, or don't `unref` the timer in the test",
+    });
 }
 
 function isBusy({ readyOperations, openCalls }: Actor): boolean {
@@ -92,7 +94,7 @@ function isBusy({ readyOperations, openCalls }: Actor): boolean {
  * schedules wait for it.
  */
 async function runLeftoverTimers(sandbox: Sandbox, actors: readonly Actor[]): Promise<void> {
-  const { runtime, timerPolicy, quiescence } = sandbox;
+  const { runtime, timerPolicy } = sandbox;
   const listTimers = () => actors.flatMap((actor) => runtime.clock.listTimers(actor));
   const original = listTimers();
   let sender: Actor | undefined;
@@ -111,15 +113,35 @@ async function runLeftoverTimers(sandbox: Sandbox, actors: readonly Actor[]): Pr
       if (busy !== undefined) {
         noteSender(busy);
         await runOperations(sandbox, actors);
-      } else if (await fireNextTimer(sandbox, actors, actors)) await quiescence.settle([]);
-      else return;
+      } else if (!(await fireLeftoverTimer(sandbox, actors))) return;
     }
   }
-  timerPolicy.abandonTrailingWork(
-    `caller ${callerLetter(sender.index)} leaves a timer that keeps sending commands after it has returned, and those weren't checked. Clear the timer before the caller returns, or move that work to \`background\``,
-  );
+  timerPolicy.abandonTrailingWork({
+    kind: 'pending timers',
+    problem: `caller ${callerLetter(sender.index)} leaves a timer that keeps sending commands after it has returned, and those weren't checked`,
+    remedy: 'Clear the timer before the caller returns, or move that work to `background`',
+  });
   for (const actor of actors) actor.unschedule();
   await runOperations(sandbox, actors);
+}
+
+/**
+ * Returns whether the actors had a timer. A lock that a caller has kept confirms or renews itself again and again. That isn't the
+ * caller's work and changes none of its data, so it is stopped after one round.
+ */
+async function fireLeftoverTimer(sandbox: Sandbox, actors: readonly Actor[]): Promise<boolean> {
+  const { clock } = sandbox.runtime;
+  const earlierTimers = clock.allTimers;
+  if (!(await fireNextTimer(sandbox, actors, actors))) return false;
+  await sandbox.quiescence.settle([]);
+  const sent = actors.flatMap(({ pendingOperations }) => pendingOperations);
+  const isUpkeep =
+    clock.lastFiredTimer?.isLockTimer && sent.length > 0 && sent.every((each) => each.isOwnScript?.());
+  if (!isUpkeep) return true;
+  await runOperations(sandbox, actors);
+  for (const timer of clock.allTimers)
+    if (timer.isLockTimer && timer.isHousekeeping && !earlierTimers.includes(timer)) timer.cancel();
+  return true;
 }
 
 /** Returns whether the actors had a timer. */

@@ -6,11 +6,15 @@
 import type { ObservedLock } from '../../../base/debug/observer.ts';
 import { type KeyLocation, resourceName } from '../redis/server.ts';
 import type { Actor, Footprint } from '../runtime/actor.ts';
+import type { Gap } from '../runtime/gap.ts';
 import type { Move } from './move.ts';
 import type { Sandbox } from './sandbox.ts';
 
-const OWN_SERVER_REASON =
-  "a lock isn't stored on the explorer's server, so it couldn't be given to another caller. Pass your Redlock an ioredis or node-redis client";
+const OWN_SERVER_GAP: Gap = {
+  kind: 'untested fault',
+  problem: "a lock isn't stored on the explorer's server, so it couldn't be given to another caller",
+  remedy: 'Pass your Redlock an ioredis or node-redis client',
+};
 
 export type LossMove = Extract<Move, { kind: 'lost lock' }>;
 
@@ -39,7 +43,7 @@ export function takeLocks({ runtime, lockSteps }: Sandbox, move: LossMove, footp
     const { actor } = grant;
     runtime.activeActor = actor;
     runtime.locks.recordLoss(grant);
-    if (grant.keys.length === 0) runtime.setAside(OWN_SERVER_REASON);
+    if (grant.keys.length === 0) runtime.setAside(OWN_SERVER_GAP);
     for (const key of grant.keys) footprint.writes.add(key);
     if (grant.kind === 'key') grant.lock.remove();
     else {

@@ -88,7 +88,7 @@ export function isPlainStep(move: Move): boolean {
   return move.kind === 'step' && move.fault === undefined && !delaysReply(move);
 }
 
-export function isFault(move: Move): boolean {
+export function isFault(move: Pick<Move, 'kind'> & { readonly fault?: unknown }): boolean {
   return move.kind === 'step' ? move.fault !== undefined : move.kind !== 'start' && move.kind !== 'wait';
 }
 

@@ -22,6 +22,7 @@ import { patchUpstash } from '../redis/upstash.ts';
 import { Actor, type CallOutcome, Step } from '../runtime/actor.ts';
 import { BLUEBIRD } from '../runtime/bluebird.ts';
 import type { VirtualTimer } from '../runtime/clock.ts';
+import type { Gap } from '../runtime/gap.ts';
 import { createWorld, patchRandom, patchRealWorld, patchTime } from '../runtime/globals.ts';
 import type { IgnoredData } from '../runtime/ignored-data.ts';
 import { watchLockedRequests } from '../runtime/locked-requests.ts';
@@ -30,6 +31,7 @@ import { RaceRuntime } from '../runtime/race-runtime.ts';
 import { RealIo } from '../runtime/real-io.ts';
 import { watchRealTimers } from '../runtime/real-timers.ts';
 import { StepInstrumenter } from '../step/instrument.ts';
+import { UnlistedFetch } from '../step/unlisted-fetch.ts';
 import { KeyLocks } from './key-locks.ts';
 import { LockSteps } from './lock-steps.ts';
 import { TimerPolicy } from './timer-policy.ts';
@@ -38,14 +40,19 @@ import { TimerPolicy } from './timer-policy.ts';
 const MAX_RECONNECT_MS = 1_000;
 /** A `setup` or `finally` hook that sleeps this many times is assumed never to finish. */
 const MAX_HOOK_SLEEPS = 100_000;
-const CHILD_PROCESS_REASON =
-  "a caller's timer fired while its child process was running, because virtual time doesn't wait for one. Mock that process, or add the object that starts it to `steps`";
+const CHILD_PROCESS_GAP: Gap = {
+  kind: 'other I/O',
+  problem:
+    "a caller's timer fired while its child process was running, because virtual time doesn't wait for one",
+  remedy: 'Mock that process, or add the object that starts it to `steps`',
+};
 
 interface SandboxOptions extends HostOptions, DatabaseOptions {
   readonly environment: NodeJS.ProcessEnv;
   readonly nowMs: number;
   readonly losesLocks: boolean;
   readonly expiresKeys: boolean;
+  readonly hasFaults: boolean;
   /** The directories in which the test's packages are looked for, besides the working directory. */
   readonly packageSearchDirectories: readonly string[];
 }
@@ -62,6 +69,8 @@ export class Sandbox {
   readonly quiescence: Quiescence;
   readonly stepInstrumenter: StepInstrumenter;
   readonly databases: Databases;
+  /** Undefined in a test with faults. */
+  readonly unlistedFetch: UnlistedFetch | undefined;
   readonly #driverHooks: LibraryHooks<QueryRouter>;
   readonly #queryRouter: QueryRouter;
   readonly #packageSearchDirectories: readonly string[];
@@ -108,6 +117,7 @@ export class Sandbox {
     // RealIo wraps the socket hook, so that hook must be installed first.
     this.host.patchNetwork(patches);
     this.io = new RealIo(runtime, patches, (socket) => this.host.hasDiverted(socket));
+    this.unlistedFetch = options.hasFaults ? undefined : new UnlistedFetch(this, options.environment);
     this.databases = new Databases(runtime, options);
     watchRealTimers(runtime, this.world, this.io);
     this.io.driverEndpoints = this.databases.endpoints;
@@ -211,7 +221,7 @@ export class Sandbox {
       const maySleep =
         owner.role === 'client' && !owner.callOutcome && owner.isIdle && timer.dueAtMs < untilMs;
       if (timer.isReferenced && owner.isScheduled && !owner.callOutcome && this.io.hasChildProcess(owner))
-        runtime.setAside(CHILD_PROCESS_REASON);
+        runtime.setAside(CHILD_PROCESS_GAP);
       if (timer.isLockTimer && runtime.locks.areAtomic) await this.#fireLockTimer(timer);
       else timer.callback();
       if (timer.isReferenced || maySleep) await runtime.nextEventLoopTurn();

@@ -6,6 +6,7 @@
  */
 import type { Actor } from '../runtime/actor.ts';
 import type { VirtualTimer } from '../runtime/clock.ts';
+import type { Gap } from '../runtime/gap.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import type { Move, Poll } from './move.ts';
 import type { IdleRound } from './polling.ts';
@@ -76,8 +77,8 @@ export class TimerPolicy {
   }
 
   /** Ends all later schedules as soon as the callers have returned. */
-  abandonTrailingWork(reason: string): void {
-    this.#runtime.setAside(reason);
+  abandonTrailingWork(gap: Gap): void {
+    this.#runtime.setAside(gap);
     this.hasAbandonedTrailingWork = true;
     this.#trailingWorkMs = 0;
     this.#runtime.needsRestart = true;

@@ -7,6 +7,7 @@
  */
 import { type Comparison, isExactMatch, type SerialOutcomes } from '../check/serial-outcomes.ts';
 import { type FinishedRun, followPlan, type Run, type Runner } from '../run/runner.ts';
+import { sharesFewerKeys } from '../run/shared-keys.ts';
 import { losesLock } from '../schedule/move.ts';
 import { countAllItems, mayUseWallClock } from './same-millisecond.ts';
 import { compareWithReplays, isReplayable } from './serial-replays.ts';
@@ -48,7 +49,7 @@ export async function explainByCollision(
   return isExactMatch(comparison?.match) ? comparison : undefined;
 }
 
-/** Returns the run with time between its turns, if it takes the same steps and stores more items. */
+/** Returns the run with time between its turns, if its names have collided: it stores more items, or shares fewer keys after a loss. */
 async function separateNames(
   runner: Runner,
   run: FinishedRun,
@@ -64,7 +65,8 @@ async function separateNames(
   );
   const { outcome } = spaced;
   const hasSameSteps = `${outcome?.stepNames}` === `${run.outcome.stepNames}`;
-  if (outcome && hasSameSteps && countAllItems(outcome) > countAllItems(run.outcome))
+  const hasMoreItems = outcome && hasSameSteps && countAllItems(outcome) > countAllItems(run.outcome);
+  if (outcome && (hasMoreItems || (losesLock(run.moves) && sharesFewerKeys(spaced, run))))
     return { ...spaced, scope: run.scope, outcome };
   if (!verdicts.has(kind)) verdicts.set(kind, 'no collision');
   return undefined;

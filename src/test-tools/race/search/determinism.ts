@@ -75,19 +75,26 @@ export function checkRowsAreReset(first: Run, later: Run, { leakedTablesAndColum
   );
 }
 
-/** Reports an operation that only the very first run sent, for example because that run filled an in-memory cache. */
+/**
+ * Reports an operation that only the very first run sent, for example because that run filled an in-memory cache. Those of
+ * tidelock's locks and fences don't count: they catch up with what earlier tests have left in a client or a fence's table.
+ */
 export function reportSkippedWork(first: Run, later: Run, { databases, host, runtime }: Sandbox): void {
   const usesData = ({ footprint, usesDatabase, operations }: Step) =>
     usesDatabase
       ? operations.some((each) => databases.mentionsAppTable(each.describe()))
       : [...footprint.reads, ...footprint.writes].some((name) => !host.server.isQueueMetadata(name));
   const operations = ({ events }: Run) =>
-    events.flatMap((event) => (event.kind === 'step' && usesData(event) ? event.operations : []));
+    events
+      .flatMap((event) => (event.kind === 'step' && usesData(event) ? event.operations : []))
+      .filter((each) => each.lockRole === undefined && !each.isOwnScript?.());
   const [skipped] = subtract(operations(first), operations(later), (each) => firstWord(each.describe()));
   if (skipped !== undefined)
-    runtime.setAside(
-      `only the first schedule sent ${quote(skipped.describe())}, so the application keeps state that \`setup\` doesn't reset`,
-    );
+    runtime.setAside({
+      kind: 'search limit',
+      problem: `only the first schedule sent ${quote(skipped.describe())}, so the application keeps state that \`setup\` doesn't reset`,
+      remedy: 'To check that work too, reset the state there',
+    });
 }
 
 /** Operations are compared by their verbs, because their values may be random. */

@@ -9,16 +9,23 @@
 import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import { listOutcomeValues, type Outcome } from '../check/outcome.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
-import { followPlan, type Runner } from '../run/runner.ts';
+import { followPlan, type RecordingLevel, type Run, type Runner } from '../run/runner.ts';
+import type { Gap } from '../runtime/gap.ts';
 
 /** Enough for every order of four callers. */
 const MAX_SERIAL_ORDERS = 24;
 /** Matches a word that may be computed from the time: a number, an ID or a signature. An HTTP status is none. */
 const COMPUTED_WORD_PATTERN = /(HTTP \d+|undefined)|[\w.+/=-]{8,}|[\w.+/=-]{0,7}\d[\w.+/=-]*/g;
-const STUCK_WARNING =
-  "a caller doesn't finish if a millisecond passes between the calls, so collisions on equal timestamps weren't checked. Look for a loop that depends on the time";
+const STUCK_GAP: Gap = {
+  kind: 'possible race',
+  problem:
+    "a caller doesn't finish if a millisecond passes between the calls, so collisions on equal timestamps weren't checked",
+  remedy:
+    'Look for a loop that depends on the time. If that loop is correct, check the outcome yourself in `finally`',
+};
 
 export interface Collision {
+  readonly run: Run;
   readonly simultaneous: Outcome;
   /** The outcome of the same serial schedule with time between the calls. */
   readonly spaced: Outcome;
@@ -29,14 +36,15 @@ export async function findCollision(runner: Runner, serial: SerialOutcomes): Pro
   if (outcomes.length === 0 || runner.allCallersScope.callers.length < 2) return undefined;
   if (!mayUseWallClock(runner, outcomes)) return undefined;
   const spacedOutcomes = new Map<Outcome, Outcome>();
-  const repeat = async (outcome: Outcome, callGapMicros: number) => {
-    const run = await runner.run({ ...runner.allCallersScope, callGapMicros }, followPlan(outcome.moves));
-    if (run.problem?.kind === 'stuck') runner.sandbox.runtime.setAside(STUCK_WARNING);
-    return run.outcome;
+  const repeat = async (outcome: Outcome, callGapMicros: number, level?: RecordingLevel) => {
+    const scope = { ...runner.allCallersScope, callGapMicros };
+    const run = await runner.run(scope, followPlan(outcome.moves), level);
+    if (run.problem?.kind === 'stuck') runner.sandbox.runtime.setAside(STUCK_GAP);
+    return run;
   };
   const isExplained = async (outcome: Outcome) => {
     for (const order of [outcome, ...outcomes]) {
-      const spaced = spacedOutcomes.get(order) ?? (await repeat(order, US_PER_MS));
+      const spaced = spacedOutcomes.get(order) ?? (await repeat(order, US_PER_MS)).outcome;
       if (spaced === undefined) continue;
       spacedOutcomes.set(order, spaced);
       if (explains(spaced, outcome)) return true;
@@ -47,8 +55,9 @@ export async function findCollision(runner: Runner, serial: SerialOutcomes): Pro
   for (const outcome of outcomes) {
     if (collision !== undefined || (await isExplained(outcome))) continue;
     // Redis runs scripts one after another, so two of them don't get the same microsecond from `TIME`.
-    const [simultaneous, spaced] = [await repeat(outcome, 1), spacedOutcomes.get(outcome)];
-    if (simultaneous && spaced && !explains(spaced, simultaneous)) collision = { simultaneous, spaced };
+    const run = await repeat(outcome, 1, 'report');
+    const [simultaneous, spaced] = [run.outcome, spacedOutcomes.get(outcome)];
+    if (simultaneous && spaced && !explains(spaced, simultaneous)) collision = { run, simultaneous, spaced };
   }
   // A test may look at its mocks afterwards, and expect the times of an ordinary schedule.
   await repeat(outcomes[0]!, 0);

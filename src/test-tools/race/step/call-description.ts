@@ -11,7 +11,7 @@ const SQL_METHOD_PATTERN = /\.(query|execute|exec|unsafe|raw|run|all|\$\w+)$/;
 const SQL_CONTROL_PATTERN = /^(begin|start|commit|end|rollback|savepoint|release|set|show|lock)\b/i;
 const SQL_WRITE_PATTERN = /\b(insert into|delete from|merge into|update \S+ set)\b/i;
 const LEADING_COMMENTS_PATTERN = /^(\s*(--.*\n|\/\*[\s\S]*?\*\/))+/;
-/** Matches method names that suggest a read. If such calls differ between schedules, the default check only warns. */
+/** Matches method names that suggest a read. If such calls differ between schedules, the default check can't judge them. */
 const READ_METHOD_PATTERN =
   /^(get|find|read|list|fetch|select|count|has|exists|is|load|lookup|search|query|aggregate|group|retrieve|check|verify|connect|acquire|transaction)(?![a-z])(?!.*(Or|And)[A-Z])/;
 

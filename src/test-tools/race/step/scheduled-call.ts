@@ -33,6 +33,7 @@ export interface CallOptions {
   readonly store: Access['store'];
   /** Whether the call is recorded as an `uncertain call` where it would be a write. */
   readonly isUncertain?: boolean;
+  readonly isUnlisted?: boolean;
   readonly args: readonly unknown[];
   /** For a lazy query, which only runs when it is awaited: the call stack of the code that built the query earlier. */
   readonly stack?: CallStack | undefined;
@@ -192,13 +193,13 @@ export class ScheduledCall {
   }
 
   #recordWrite(result: unknown): void {
-    const { text, isWrite, sql } = this.#options.description;
+    const { description, isUncertain, isUnlisted } = this.#options;
+    const { text, isWrite, sql } = description;
     const kind = this.#lastStep?.usesDatabase ? 'query' : 'call';
     const { writes, possibleWrites } = this.#actor;
     if (isWrite && !changedNothing(result)) {
       if (this.#lastStep !== undefined) this.#lastStep.hasWritten = true;
-      if (this.#options.isUncertain)
-        possibleWrites.push({ kind: 'uncertain call', text, mayBeHarmless: true });
+      if (isUncertain) possibleWrites.push({ kind: 'uncertain call', text, mayBeHarmless: true, isUnlisted });
       else {
         // With `lost lock`, a call that fails and rolls back may pass, so whatever its rollback can't undo must count.
         const owner = kind === 'call' && this.#runtime.locks.canBeLost ? this.#options.queueOwner : undefined;

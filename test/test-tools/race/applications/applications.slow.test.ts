@@ -31,7 +31,7 @@ afterAll(() => services?.stop());
 describe.skipIf(services === undefined).each(sample)('the sample application "%s"', (name, application) => {
   const versions = LONG.has(name) ? (['racy'] as const) : (['racy', 'fixed'] as const);
   it.each<'racy' | 'fixed'>(versions)(
-    'explore() reports a race, a warning or no race, as recorded for its %s version',
+    'explore() reports a race, no verdict or no race, as recorded for its %s version',
     async (version) => {
       vi.spyOn(console, 'warn').mockImplementation(() => {});
       const options = application(version === 'fixed', services as NonNullable<typeof services>);

@@ -15,16 +15,16 @@ export const APPLICATIONS: Applications = { ...HANDLERS, ...WORKERS, ...CACHES, 
 
 export interface Verdict {
   /** `warning` is a test that passes, but isn't complete. */
-  readonly kind: 'race' | 'error' | 'warning' | 'complete';
+  readonly kind: 'race' | 'no verdict' | 'error' | 'warning' | 'complete';
   readonly text: string;
   readonly tried: number;
 }
 
 /**
- * The versions that pass with a warning. All but the last have an outcome that is a race in one application and harmless in
- * another, until the test says which it is. The last is too large for the default budget.
+ * The versions that fail with `NoVerdict`. Each has an outcome that is a race in one application and harmless in another, until
+ * the test says which it is.
  */
-const WARNINGS: ReadonlySet<string> = new Set([
+const WITHOUT_VERDICT: ReadonlySet<string> = new Set([
   'racy: find-or-create throws a unique violation instead of its own error',
   'racy: a flush loses the views that arrive meanwhile',
   'racy: a block list is empty while it is rebuilt',
@@ -34,10 +34,11 @@ const WARNINGS: ReadonlySet<string> = new Set([
   'fixed: a lock that is released too early lets a report run twice',
   'fixed: cache-aside stores an old price',
   'fixed: stale-while-revalidate refreshes twice in the background',
-  'fixed: a background worker totals the scores',
 ]);
 
-/** The racy versions whose only symptom is a repeated call to a mock. That is a warning if the call is named like a read. */
+const TOO_LARGE_FOR_THE_BUDGET = 'fixed: a background worker totals the scores';
+
+/** The racy versions whose only symptom is a repeated call to a mock. There is no verdict if the call is named like a read. */
 const REPEATED_CALLS: ReadonlySet<string> = new Set([
   'two workers peek at a list, then pop',
   'a daily job runs on two instances after a random delay',
@@ -50,7 +51,7 @@ const REPEATED_CALLS: ReadonlySet<string> = new Set([
 
 /**
  * The fixed versions that only sleep, or sleep more often, under contention, as do all that use `withLock`. If they sleep
- * in a mock, its calls differ from those of a serial execution, which causes a warning.
+ * in a mock, its calls differ from those of a serial execution, which leaves no verdict.
  */
 const CONTENDED_SLEEPS: ReadonlySet<string> = new Set([
   'a deposit uses a version column and retries',
@@ -86,13 +87,14 @@ export function expectVerdict(name: string, version: 'racy' | 'fixed', form: For
   // No serial execution fires an unreferenced timeout, so nothing excuses the lost message.
   if (version === 'racy' && name.includes('then subscribes') && /unrefed|ref: false/.test(form.sleep ?? ''))
     return 'race';
-  if (form.hasReadNames && version === 'racy' && REPEATED_CALLS.has(name)) return 'warning';
+  if (form.hasReadNames && version === 'racy' && REPEATED_CALLS.has(name)) return 'no verdict';
   if (form.sleep === 'a mock' && version === 'fixed') {
     // A serial execution waits for a call that a caller leaves behind, but not always for a timer.
     if (name.startsWith('stale-while-revalidate')) return 'race';
-    if (CONTENDED_SLEEPS.has(name) || String(APPLICATIONS[name]).includes('withLock(')) return 'warning';
+    if (CONTENDED_SLEEPS.has(name) || String(APPLICATIONS[name]).includes('withLock(')) return 'no verdict';
   }
-  if (WARNINGS.has(`${version}: ${name}`)) return 'warning';
+  if (WITHOUT_VERDICT.has(`${version}: ${name}`)) return 'no verdict';
+  if (`${version}: ${name}` === TOO_LARGE_FOR_THE_BUDGET) return 'warning';
   return version === 'racy' ? 'race' : 'complete';
 }
 
@@ -114,11 +116,16 @@ export async function startServices(): Promise<Services & { stop(): Promise<void
   return { redis, db, stop };
 }
 
+const KIND_BY_ERROR_NAME: Readonly<Record<string, Verdict['kind']>> = {
+  RaceFound: 'race',
+  NoVerdict: 'no verdict',
+};
+
 export function getVerdict(run: typeof explore, options: ReturnType<Application>): Promise<Verdict> {
   return run(options).then(
     ({ isComplete, summary, tried }) => ({ kind: isComplete ? 'complete' : 'warning', text: summary, tried }),
     (error: RaceFound) => ({
-      kind: error.name === 'RaceFound' ? 'race' : 'error',
+      kind: KIND_BY_ERROR_NAME[error.name] ?? 'error',
       text: error.message,
       tried: error.tried ?? 0,
     }),

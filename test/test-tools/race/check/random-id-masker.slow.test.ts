@@ -5,7 +5,7 @@ import { customAlphabet, nanoid } from 'nanoid';
 import { describe, expect, it } from 'vitest';
 import { explore, RaceFound } from '../../../../src/race.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 import { sleep, uuid, withLock } from '../applications/application.ts';
 
 describe.each<readonly [string, () => string]>([
@@ -77,10 +77,10 @@ it('finds a lost update even if the callers add random amounts', async () => {
   await expect(explore({ clients: [add, add] })).rejects.toThrow(/^Race condition: total is/);
 });
 
-it('explore() warns if a returned number changes from run to run but is too short to be a random ID', async () => {
+it('explore() has no verdict if a returned number changes from run to run but is too short to be a random ID', async () => {
   let balance = 900_000;
   const pay = async (redis: Redis) => [await redis.incr('payments'), (balance -= 500)];
-  expect(await warningOf({ clients: [pay, pay], sharesMemory: false })).toMatch(
+  expect(await noVerdictOf({ clients: [pay, pay], sharesMemory: false })).toMatch(
     /the number \d+ changes from run to run/,
   );
 });

@@ -4,7 +4,7 @@ import type { Redis } from 'ioredis';
 import { describe, expect, it } from 'vitest';
 import { type ExploreOptions, explore, RaceFound } from '../../../../src/race.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 
 type Caller = (redis: Redis) => unknown;
 
@@ -81,20 +81,20 @@ describe('an outcome that may be either a race or harmless', () => {
     ["refused: (result) => result?.message === 'locked'", twice(withLock(fail))],
     ["cacheKeys: ['cache']", cache],
   ])(
-    'causes a warning until the test adds the option that the warning suggests: %s',
+    'leaves no verdict until the test adds the option that the warning suggests: %s',
     async (line, options) => {
-      const warning = await warningOf({ ...options, sharesMemory: false });
-      expect(warning).toMatch(
-        /may have found a race.* one at a time.*\n\n.*serial-outcomes.slow.test.ts:\d+/s,
-      );
-      expect(warning).toContain(`add \`${line}\`.`);
+      const message = await noVerdictOf({ ...options, sharesMemory: false });
+      expect(message).toMatch(/^Can't judge:.* one at a time.*\n\n.*serial-outcomes.slow.test.ts:\d+/s);
+      expect(message).toContain(`add \`${line}\`.`);
       const declared = { ...options, ...new Function(`return { ${line} }`)(), sharesMemory: false };
       expect(await explore(declared)).toMatchObject({ isComplete: true });
     },
   );
 
-  it('also causes a warning when a single schedule is replayed', async () => {
-    expect(await warningOf({ ...twice(withLock(() => null)), schedule: 'ab' })).toContain('result === null');
+  it('also leaves no verdict when a single schedule is replayed', async () => {
+    expect(await noVerdictOf({ ...twice(withLock(() => null)), schedule: 'ab' })).toContain(
+      'result === null',
+    );
   });
 
   it("is reported as a race if `cacheKeys` is set but doesn't match the key", async () => {
@@ -104,28 +104,28 @@ describe('an outcome that may be either a race or harmless', () => {
     );
   });
 
-  it('causes a warning if a caller throws a different error than in a serial execution', async () => {
+  it('leaves no verdict if a caller throws a different error than in a serial execution', async () => {
     const take = async (redis: Redis) => {
       if (await redis.exists('seat')) throw new Error('sold out');
       if (!(await redis.set('seat', 1, 'NX'))) throw new Error('internal error');
     };
-    expect(await warningOf(twice(take))).toMatch(
+    expect(await noVerdictOf(twice(take))).toMatch(
       /returned \[throws Error: internal error, undefined\], but .* sold out/,
     );
   });
 
-  it('causes a warning if a cache invalidation is published twice', async () => {
+  it('leaves no verdict if a cache invalidation is published twice', async () => {
     const refill = async (redis: Redis) => {
       if (await redis.get('price')) return;
       await redis.set('price', 10, 'EX', 60);
       await redis.publish('invalidate', 'price');
     };
-    expect(await warningOf({ ...twice(refill), sharesMemory: false })).toContain(
+    expect(await noVerdictOf({ ...twice(refill), sharesMemory: false })).toContain(
       'PUBLISH invalidate price runs twice',
     );
   });
 
-  it("causes a warning if an optimistic-locking retry makes an extra call to a mock's update()", async () => {
+  it("leaves no verdict if an optimistic-locking retry makes an extra call to a mock's update()", async () => {
     let version = 0;
     const table = {
       get: async () => version,
@@ -140,7 +140,7 @@ describe('an outcome that may be either a race or harmless', () => {
       setup: () => void (version = 0),
       sharesMemory: false,
     };
-    expect(await warningOf(options)).toContain('table.update(0) runs twice');
+    expect(await noVerdictOf(options)).toContain('table.update(0) runs twice');
   });
 
   it("doesn't prevent the search from finding a definite race", async () => {
@@ -176,21 +176,21 @@ describe('a counter that is read with a separate GET after INCR', () => {
     await expect(explore({ clients: [join('ann'), join('bob')] })).rejects.toThrow(/PUBLISH room \w+:2/);
   });
 
-  it('causes a warning, not a failure, if its only effect is that the same message is published twice', async () => {
+  it('leaves no verdict, not a failure, if its only effect is that the same message is published twice', async () => {
     const options = sending(async (id, redis) => void (await redis.publish('orders', id)));
-    expect(await warningOf(options)).toMatch(/PUBLISH orders \d/);
+    expect(await noVerdictOf(options)).toMatch(/PUBLISH orders \d/);
   });
 
-  it('causes a warning if it is returned in a header other than Location', async () => {
-    expect(await warningOf(inHeader('X-Order'))).toContain(
+  it('leaves no verdict if it is returned in a header other than Location', async () => {
+    expect(await noVerdictOf(inHeader('X-Order'))).toContain(
       'got the header x-order: 2, but if the calls run one at a time, it is 1',
     );
   });
 
-  it('causes a warning if it is returned in a header whose value differs on every run', async () => {
+  it('leaves no verdict if it is returned in a header whose value differs on every run', async () => {
     let requests = 0;
     const options = sending((id) => new Response(null, { headers: { 'x-request': `${id}/${requests++}` } }));
-    expect(await warningOf(options)).toContain('the x-request header differed between two runs');
+    expect(await noVerdictOf(options)).toContain('the x-request header differed between two runs');
   });
 });
 
@@ -244,9 +244,9 @@ class Secretive {
 it.each<readonly [string, () => unknown]>([
   ['a function', () => () => {}],
   ['an instance of Secretive', () => ({ inner: new Secretive() })],
-])('explore() warns that it cannot compare results if a caller returns %s', async (name, result) => {
+])('explore() reports that it cannot compare results if a caller returns %s', async (name, result) => {
   const check = checkThenSet(result, result);
-  expect(await warningOf({ clients: [check, check] })).toContain(
+  expect(await noVerdictOf({ clients: [check, check] })).toContain(
     `caller a returns ${name}, which can't be compared`,
   );
 });

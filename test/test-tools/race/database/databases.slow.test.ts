@@ -9,7 +9,7 @@ import { explore } from '../../../../src/race.ts';
 import { openPglite } from '../../../support/pglite.ts';
 import { hasPostgres, startPostgres } from '../../../support/race/postgres.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf, warningOf } from '../../../support/race/warning.ts';
 
 type Query = (sql: string) => Promise<readonly Record<string, unknown>[]>;
 
@@ -103,9 +103,10 @@ for (const [name, open] of Object.entries(DRIVERS))
       'finds no race in code that locks the database row first, with the injected faults %j',
       async (faults) => {
         const locked = () => db.transaction((query) => buy(query, 'FOR UPDATE'));
-        expect(await explore({ ...OPTIONS, faults, clients: [locked, locked] })).toMatchObject({
-          isComplete: true,
-        });
+        const unchecked = name === 'PGlite' ? (['one database connection'] as const) : [];
+        expect((await explore({ ...OPTIONS, faults, unchecked, clients: [locked, locked] })).summary).toMatch(
+          name === 'PGlite' ? /^left one database connection unchecked: [^.]*$/ : /^all orders/,
+        );
       },
     );
 
@@ -119,14 +120,14 @@ for (const [name, open] of Object.entries(DRIVERS))
       );
     });
 
-    it("doesn't restore the database by default, ignores generated values, and warns if rows accumulate", async () => {
-      vi.spyOn(console, 'warn').mockImplementation(() => {});
+    it("doesn't restore the database by default, ignores generated values, and has no verdict if rows accumulate", async () => {
       const order = async () => void (await db.query('INSERT INTO orders (item) VALUES (1)'));
-      const { summary, runs } = await explore({ clients: [order, order] });
-      expect(summary).toMatch(
-        /^the schedules didn't start from the same rows, because `setup` doesn't reset orders\.[^.]*$/,
+      let orderCount = 0;
+      const counted = () => order().then(() => void orderCount++);
+      expect(await noVerdictOf({ clients: [counted, counted] })).toMatch(
+        /^Can't judge: the schedules didn't start from the same rows, because `setup` doesn't reset orders\.[^.]*\.$/,
       );
-      expect(await db.query('SELECT id FROM orders')).toHaveLength(runs);
+      expect(await db.query('SELECT id FROM orders')).toHaveLength(orderCount);
     });
 
     it.each([{}, { finally: () => true }])(
@@ -147,10 +148,13 @@ for (const [name, open] of Object.entries(DRIVERS))
       );
     });
 
-    it('warns if no caller changes anything, or if only the first schedule reads a table', async () => {
+    it('has no verdict if no caller changes anything, and with `finally` notes that and a table that only the first schedule reads', async () => {
       let cached: number | undefined;
       const read = async () => [(cached ??= await stock()), await db.query('SELECT 1')][0];
-      expect(await warningOf({ clients: [read, read], sharesMemory: false })).toMatch(
+      const options = { clients: [read, read], sharesMemory: false };
+      expect(await noVerdictOf(options)).toMatch(/^Can't judge: no caller changed anything/);
+      cached = undefined;
+      expect(await warningOf({ ...options, finally: () => true })).toMatch(
         /only the first schedule sent `SELECT n FROM items.*\nAlso, no caller changed anything/,
       );
     });
@@ -172,14 +176,11 @@ for (const [name, open] of Object.entries(DRIVERS))
       },
     );
 
-    it('reports an incomplete search, naming the columns whose values differ from run to run', async () => {
-      vi.spyOn(console, 'warn').mockImplementation(() => {});
+    it('has no verdict, and names the columns whose values differ from run to run', async () => {
       const order = async () => void (await db.query('UPDATE items SET n = n + 1'));
-      const { isComplete, summary } = await explore({ clients: [order, order] });
-      expect([isComplete, summary]).toEqual([
-        false,
-        expect.stringMatching(/^items\.n, items\.twice differed/),
-      ]);
+      expect(await noVerdictOf({ clients: [order, order] })).toMatch(
+        /^Can't judge: items\.n, items\.twice differed/,
+      );
     });
 
     it('restoreDatabase throws for a table with more than 2,000 rows, and leaves the data unchanged', async () => {

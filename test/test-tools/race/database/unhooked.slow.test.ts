@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import type { Redis } from 'ioredis';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { explore } from '../../../../src/race.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const require = createRequire(import.meta.url);
@@ -31,12 +31,15 @@ const callersDoing = (work: () => unknown) => {
   return { clients: [caller, caller], sharesMemory: false };
 };
 
-it("explore() warns that it can't see the queries of an unsupported PGlite version", async () => {
+it("explore() reports that it can't see the queries of an unsupported PGlite version", async () => {
   install('@electric-sql/pglite/dist/main.js', '');
   vi.spyOn(process, 'cwd').mockReturnValue(project);
   const count = { count: async () => {} };
-  const warning = await warningOf({ steps: { count }, clients: [() => count.count(), () => count.count()] });
-  expect(warning).toMatch(/doesn't support this version of \S*pglite, and can't see its queries/);
+  const message = await noVerdictOf({
+    steps: { count },
+    clients: [() => count.count(), () => count.count()],
+  });
+  expect(message).toMatch(/doesn't support this version of \S*pglite, and can't see its queries/);
 });
 
 it.each([
@@ -46,19 +49,19 @@ it.each([
   ['better-sqlite3', 'lib/index.js', 'module.exports = class { query() {} }'],
   ['sqlite3', 'lib/sqlite3.js', 'exports.Connection = class {}'],
 ])(
-  "explore() warns that it doesn't support a version of the driver %s whose internal methods have changed",
+  "explore() reports that it doesn't support a version of the driver %s whose internal methods have changed",
   async (name, file, source) => {
     require(install(`${name}/${file}`, source));
-    expect(await warningOf(callersDoing(() => {}))).toContain(`doesn't support this version of ${name},`);
+    expect(await noVerdictOf(callersDoing(() => {}))).toContain(`doesn't support this version of ${name},`);
   },
 );
 
 it.each(['sql.js/dist/main.js', 'better-sqlite3/dist/main.js', 'libsql/dist/main.js'])(
-  "explore() warns that it can't see the queries of %s once the callers load that file",
+  "explore() reports that it can't see the queries of %s once the callers load that file",
   async (file) => {
     const path = install(file, '');
     expect(await explore(callersDoing(() => {}))).toMatchObject({ isComplete: true });
-    expect(await warningOf(callersDoing(() => require(path)))).toContain(
+    expect(await noVerdictOf(callersDoing(() => require(path)))).toContain(
       `${file.split('/')[0]}, and can't see its`,
     );
   },
@@ -66,15 +69,15 @@ it.each(['sql.js/dist/main.js', 'better-sqlite3/dist/main.js', 'libsql/dist/main
 
 const SQLITE3 = 'exports.Database = class { prepare() {} run() {} get() {} all() {} each() {} exec() {} }';
 
-it('explore() warns about an unsupported database driver only if the callers use it', async () => {
+it('explore() has no verdict on an unsupported database driver only if the callers use it', async () => {
   const { Database } = require(install('sqlite3/lib/sqlite3.js', SQLITE3));
   expect(await explore(callersDoing(() => {}))).toMatchObject({ isComplete: true });
-  expect(await warningOf(callersDoing(() => new Database().run()))).toContain(
+  expect(await noVerdictOf(callersDoing(() => new Database().run()))).toContain(
     'talked to a database of sqlite3',
   );
 });
 
-it("explore() warns about sql.js queries only if they aren't made through an object in the `steps` option", async () => {
+it("explore() has no verdict on sql.js queries only if they aren't made through an object in the `steps` option", async () => {
   // While sql.js is loaded, every exploration tries a few more schedules, which other tests count.
   onTestFinished(() => void delete require.cache[require.resolve('sql.js')]);
   const db = new (await require('sql.js')()).Database();
@@ -84,25 +87,25 @@ it("explore() warns about sql.js queries only if they aren't made through an obj
     isComplete: true,
   });
   for (const query of [() => db.exec('SELECT 1'), () => statement.get([])])
-    expect(await warningOf(callersDoing(query))).toContain('talked to a database of sql.js');
+    expect(await noVerdictOf(callersDoing(query))).toContain('talked to a database of sql.js');
   db.close();
 });
 
 it('explore() intercepts a database driver that the callers load on first use', async () => {
   const path = install('sqlite3/lib/sqlite3.js', SQLITE3);
   const query = () => new (require(path).Database)().run();
-  expect(await warningOf(callersDoing(query))).toContain('talked to a database of sqlite3');
+  expect(await noVerdictOf(callersDoing(query))).toContain('talked to a database of sqlite3');
 });
 
-it('explore() warns about a Prisma request that bypasses the intercepted database drivers', async () => {
+it('explore() has no verdict on a Prisma request that bypasses the intercepted database drivers', async () => {
   const request = () => new AsyncResource('prisma-client-request').runInAsyncScope(async () => {});
-  expect(await warningOf(callersDoing(request))).toContain("can't see the queries of Prisma's own engine");
+  expect(await noVerdictOf(callersDoing(request))).toContain("can't see the queries of Prisma's own engine");
 });
 
-it('explore() warns about shared state in a file only if the callers both read and write it', async () => {
+it('explore() has no verdict on shared state in a file only if the callers both read and write it', async () => {
   const file = join(project, 'db.json');
   expect(await explore(callersDoing(() => writeFile(file, '{}')))).toMatchObject({ isComplete: true });
-  expect(await warningOf(callersDoing(() => writeFile(file, readFileSync(file))))).toContain(
+  expect(await noVerdictOf(callersDoing(() => writeFile(file, readFileSync(file))))).toContain(
     `talked to the file ${file}`,
   );
 });

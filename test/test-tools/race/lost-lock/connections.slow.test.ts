@@ -6,7 +6,7 @@ import { type ExploreOptions, explore } from '../../../../src/race.ts';
 import { Redlock } from '../../../../src/redlock.ts';
 import { openPglite } from '../../../support/pglite.ts';
 import { hasPostgres, startPostgres } from '../../../support/race/postgres.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 import { connect } from './clients.ts';
 
 type Query = (sql: string) => Promise<readonly Record<string, unknown>[]>;
@@ -51,20 +51,20 @@ async function prepare(transaction: Transaction, rowLock = ''): Promise<ExploreO
 }
 
 describe.skipIf(!hasPostgres).each(Object.entries(POOLS))('%s', (_, createPool) => {
-  it('warns with one connection, which hides a lost update that two connections show', async () => {
-    expect(await warningOf(await prepare(createPool(1)))).toContain(WARNING);
+  it('has no verdict with one connection, which hides a lost update that two connections show', async () => {
+    expect(await noVerdictOf(await prepare(createPool(1)))).toContain(WARNING);
     await expect(explore(await prepare(createPool(2)))).rejects.toThrow(/^Race condition: balance/);
   });
 
-  it("doesn't warn if only a row lock serialises the transactions", async () => {
+  it('passes if only a row lock serialises the transactions', async () => {
     expect(await explore(await prepare(createPool(2), 'FOR UPDATE'))).toMatchObject({ isConclusive: true });
   });
 });
 
-it('warns about PGlite, which has one connection', async () => {
+it('has no verdict on PGlite, which has one connection', async () => {
   const db = await openPglite();
   onTestFinished(() => db.close());
   const transaction: Transaction = (work) =>
     db.transaction((own) => work(async (sql) => (await own.query<Record<string, unknown>>(sql)).rows));
-  expect(await warningOf(await prepare(transaction))).toContain(WARNING);
+  expect(await noVerdictOf(await prepare(transaction))).toContain(WARNING);
 });

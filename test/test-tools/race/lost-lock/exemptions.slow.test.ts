@@ -1,6 +1,6 @@
 /**
  * One row for each place where the explorer excuses a socket, a timer, a key, a failure or a difference between outcomes. Each
- * plants a bug behind that exemption, which must be found, cause a warning or be named in the summary. Its correct twin must pass.
+ * plants a bug behind that exemption, which must be found, leave no verdict or be named in the summary. Its correct twin must pass.
  */
 import { AsyncResource } from 'node:async_hooks';
 import { randomUUID } from 'node:crypto';
@@ -12,7 +12,7 @@ import type { Redis } from 'ioredis';
 import pg from 'pg';
 import postgres from 'postgres';
 import { afterAll, afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type ExploreOptions, explore, RaceFound } from '../../../../src/race.ts';
+import { type ExploreOptions, explore, NoVerdict, RaceFound } from '../../../../src/race.ts';
 import { type Lock, Redlock } from '../../../../src/redlock.ts';
 import { hasPostgres, startPostgres } from '../../../support/race/postgres.ts';
 import { connect, sleep } from './clients.ts';
@@ -36,8 +36,8 @@ interface Section extends Partial<ExploreOptions> {
   around?(locked: () => Promise<unknown>, call: Omit<Call, 'lock'>): Promise<unknown>;
 }
 
-/** `always warns` means that the explorer can't see that part at all, so the twin passes with the same warning. */
-type Verdict = `${'found' | 'warns' | 'always warns' | 'ignored'}: ${string}`;
+/** `always no verdict` means that the explorer can't see that part at all, so the twin has no verdict either. */
+type Verdict = `${'found' | 'no verdict' | 'always no verdict' | 'ignored'}: ${string}`;
 /** The exemption, the verdict on the bug, and the application with or without that bug. */
 type Row = readonly [string, Verdict, (isBuggy: boolean) => Section | Promise<Section>];
 type Query = (sql: string) => Promise<unknown>;
@@ -152,7 +152,7 @@ function flushLater(isBuggy: boolean, start: (flush: () => void) => unknown) {
 const SOCKETS: readonly Row[] = [
   [
     'a socket of another process',
-    'always warns: the callers talked to 127.0.0.1',
+    'always no verdict: the callers talked to 127.0.0.1',
     async (isBuggy) => {
       const port = await startServerInThread("socket.end('paid')");
       return { usesSockets: true, work: payOnce(isBuggy, () => ask(port, 'pay')) };
@@ -181,7 +181,7 @@ const SOCKETS: readonly Row[] = [
   ],
   [
     'a mocked HTTP request',
-    'always warns: under its lock',
+    'always no verdict: under its lock',
     (isBuggy) => {
       vi.spyOn(globalThis, 'fetch').mockResolvedValue(new Response());
       return { work: payOnce(isBuggy, () => fetch('http://127.0.0.1/pay')) };
@@ -200,7 +200,7 @@ const TIMERS: readonly Row[] = [
   ],
   [
     'an interval of `setup`',
-    'always warns: an interval that `setup` started',
+    'always no verdict: an interval that `setup` started',
     (isBuggy) => {
       const { work, arm } = flushLater(isBuggy, (flush) => setInterval(flush, 5_000));
       return { work, setup: arm };
@@ -224,7 +224,7 @@ const TIMERS: readonly Row[] = [
   ],
   [
     'a timer of a background caller',
-    'always warns: still had a timer pending',
+    'always no verdict: still had a timer pending',
     (isBuggy) => {
       const { work, arm } = flushLater(isBuggy, (flush) => setTimeout(flush, 5_000).unref());
       return { work, background: [arm] };
@@ -262,7 +262,7 @@ const KEYS: readonly Row[] = [
   ],
   ...(
     [
-      ['a missing key with a TTL', 'warns: the key is only a cache', {}],
+      ['a missing key with a TTL', 'no verdict: the key is only a cache', {}],
       ['a missing key in `cacheKeys`', 'ignored: missing keys', { cacheKeys: ['cart'] }],
     ] as const
   ).map(
@@ -343,7 +343,7 @@ const FAILURES: readonly Row[] = [
   ],
   [
     'the failure of every caller',
-    'warns: nobody did the work',
+    'no verdict: nobody did the work',
     (isBuggy) => ({
       ignore: ['inside'],
       async work(call) {
@@ -377,7 +377,7 @@ const FAILURES: readonly Row[] = [
   ...(
     [
       ['a declared refusal', 'found: ', 409],
-      ['a result that may be a refusal', 'warns: has noticed the conflict', false],
+      ['a result that may be a refusal', 'no verdict: has noticed the conflict', false],
     ] as const
   ).map(
     ([name, verdict, refusal]): Row => [
@@ -398,7 +398,7 @@ const FAILURES: readonly Row[] = [
   ),
   [
     'a failed release after the same change',
-    'warns: The calls make the same change',
+    'no verdict: The calls make the same change',
     (isBuggy) => ({
       work: (call) => add(isBuggy, { ...call, amount: 1 }),
       usesSockets: true,
@@ -407,7 +407,7 @@ const FAILURES: readonly Row[] = [
   ],
   [
     'a read that is repeated so often that it seems to be a wait',
-    'always warns: repeats one read more than 100 times',
+    'always no verdict: repeats one read more than 100 times',
     (isBuggy) => ({
       // These take the lock away before the write. The whole sweep would take 900.
       schedules: 10,
@@ -434,8 +434,8 @@ const FAILURES: readonly Row[] = [
   ],
   ...(
     [
-      ['a call that is named like a read', 'warns: gateway.getReceipt', 'getReceipt'],
-      ['a synchronous call', 'warns: gateway.charge', 'charge'],
+      ['a call that is named like a read', 'no verdict: gateway.getReceipt', 'getReceipt'],
+      ['a synchronous call', 'no verdict: gateway.charge', 'charge'],
     ] as const
   ).map(
     ([name, verdict, method]): Row => [
@@ -531,12 +531,12 @@ const DIFFERENCES: readonly Row[] = [
   ],
   [
     'a repeated message',
-    'warns: paid',
+    'no verdict: paid',
     (isBuggy) => ({ work: (call) => payOnce(isBuggy, () => call.redis.publish('orders', 'paid'))(call) }),
   ],
   [
     'a header',
-    'warns: x-total',
+    'no verdict: x-total',
     (isBuggy) => ({
       async work({ redis, amount }) {
         const total = await redis.incrby('total', amount);
@@ -549,7 +549,7 @@ const DIFFERENCES: readonly Row[] = [
 const DATABASES: readonly Row[] = [
   [
     "another driver's connection to a known database",
-    'always warns: the callers talked to',
+    'always no verdict: the callers talked to',
     async (isBuggy) => {
       const [{ setup }, query, unknown] = [await openDatabase(), openPostgresJs(), await openUnknownDriver()];
       onTestFinished(() => void unknown.socket.destroy());
@@ -579,7 +579,7 @@ const DATABASES: readonly Row[] = [
   ],
   [
     'a pool of one without transactions',
-    'always warns: The pool needs at least two connections',
+    'always no verdict: The pool needs at least two connections',
     async (isBuggy) => {
       const { query, setup } = await openDatabase(1);
       return {
@@ -648,7 +648,7 @@ const DATABASES: readonly Row[] = [
   ],
   [
     'a table that is too large to compare',
-    'always warns: the rows of',
+    'always no verdict: the rows of',
     async (isBuggy) => {
       const { query } = await openDatabase();
       await query('ALTER TABLE wallet ADD id INT; INSERT INTO wallet (id) SELECT generate_series(1, 2000)');
@@ -663,7 +663,7 @@ const DATABASES: readonly Row[] = [
   ],
   [
     'a column that differs between two runs',
-    'always warns: differed between two runs',
+    'always no verdict: differed between two runs',
     async (isBuggy) => {
       const { query, setup } = await openDatabase();
       const work: Section['work'] = async ({ amount }) => {
@@ -709,6 +709,7 @@ async function findVerdict(section: Section): Promise<string> {
     });
     return warn.mock.lastCall ? `warns: ${warn.mock.lastCall[0]}` : `passes: ${summary}`;
   } catch (error) {
+    if (error instanceof NoVerdict) return `no verdict: ${error.message}`;
     if (error instanceof RaceFound) return `found: ${error.message}`;
     throw error;
   }
@@ -718,11 +719,13 @@ async function checkRow([, expected, create]: Row): Promise<void> {
   const [kind, detail] = expected.split(/: (.*)/) as [string, string];
   const verdict = await findVerdict(await create(true));
   expect(verdict).toMatch(
-    kind === 'ignored' ? /^passes: .*; ignored / : new RegExp(`^${kind.split(' ').at(-1)}: `),
+    kind === 'ignored' ? /^passes: .*; ignored / : new RegExp(`^${kind.replace('always ', '')}: `),
   );
   expect(verdict).toContain(detail);
   vi.restoreAllMocks();
-  expect(await findVerdict(await create(false))).toMatch(kind === 'always warns' ? /^warns: / : /^passes: /);
+  expect(await findVerdict(await create(false))).toMatch(
+    kind === 'always no verdict' ? /^no verdict: / : /^passes: /,
+  );
 }
 
 it.for([...SOCKETS, ...TIMERS, ...KEYS, ...FAILURES, ...DIFFERENCES])('no bug hides behind %s', checkRow);

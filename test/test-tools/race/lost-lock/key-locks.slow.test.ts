@@ -5,7 +5,7 @@ import { Mutex, Semaphore } from 'redis-semaphore';
 import { describe, expect, it } from 'vitest';
 import { type ExploreOptions, explore } from '../../../../src/race.ts';
 import { Redlock } from '../../../../src/redlock.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 import { connect, count, sleep } from './clients.ts';
 
 type Work = () => Promise<unknown>;
@@ -85,10 +85,10 @@ it.each([
   },
 );
 
-it('warns if a failed release hides a lost update, because both calls make the same change', async () => {
+it('has no verdict if a failed release hides a lost update, because both calls make the same change', async () => {
   const redis = connect();
   const call = () => LOCKERS['redlock 4']!(redis, () => count(redis), 'wallet');
-  expect(await warningOf({ clients: [call, call], ...LOST_LOCK })).toContain(
+  expect(await noVerdictOf({ clients: [call, call], ...LOST_LOCK })).toContain(
     'let the callers write different values',
   );
 });
@@ -116,15 +116,15 @@ it.each<readonly [string, (redis: Redis, id: string) => Promise<unknown>]>([
   ],
 ])("doesn't take %s for a lock, and says so first", async (_, call) => {
   const clients = ['a', 'b'].map((id) => (redis: Redis) => call(redis, id));
-  expect(await warningOf({ clients, ...LOST_LOCK })).toContain('is incomplete: no caller lost a lock');
+  expect(await noVerdictOf({ clients, ...LOST_LOCK })).toContain("Can't judge: no caller lost a lock");
 });
 
-it('warns if the callers lock each other out', async () => {
+it('has no verdict if the callers lock each other out', async () => {
   const redis = connect();
   const lock = LOCKERS['SET NX that returns null']!;
   const transfer = (from: string, to: string) => () =>
     lock(redis, () => lock(redis, () => redis.incr('total'), to), from);
-  expect(await warningOf({ clients: [transfer('a', 'b'), transfer('b', 'a')], ...LOST_LOCK })).toContain(
+  expect(await noVerdictOf({ clients: [transfer('a', 'b'), transfer('b', 'a')], ...LOST_LOCK })).toContain(
     'the callers locked each other out',
   );
 });
@@ -202,14 +202,14 @@ describe('a claim that is never deleted', () => {
     ],
     ['a key whose owner only extends it', runOnce(claim, (redis) => redis.expire('wallet', 600))],
   ])("isn't a lock if it is %s", async (_, call) => {
-    expect(await warningOf({ ...twice(call), ...LOST_LOCK })).toContain(
-      'is incomplete: no caller lost a lock',
+    expect(await noVerdictOf({ ...twice(call), ...LOST_LOCK })).toContain(
+      "Can't judge: no caller lost a lock",
     );
   });
 
   it('is named if no lock was lost', async () => {
-    expect(await warningOf({ ...twice(runOnce(claim)), ...LOST_LOCK })).toMatch(
-      /This key looked like one: wallet\. .*`expiry`.*`finally`/,
+    expect(await noVerdictOf({ ...twice(runOnce(claim)), ...LOST_LOCK })).toMatch(
+      /This key looked like a lock: wallet\. .*`expiry`.*`finally`/,
     );
   });
 
@@ -217,14 +217,14 @@ describe('a claim that is never deleted', () => {
     'makes `expiry` inconclusive without `finally`, which finds the repeated work',
     async (finish) => {
       const options = { ...twice(runOnce(claim, finish)), faults: ['expiry'] } as const;
-      expect(await warningOf(options)).toContain('the work may run twice if wallet expires early');
+      expect(await noVerdictOf(options)).toContain('the work may run twice if wallet expires early');
       await expect(
         explore({ ...options, finally: async (redis) => (await redis.get('total')) === '1' }),
       ).rejects.toThrow(/^The `finally` check returned false/);
     },
   );
 
-  it('causes no warning with `expiry` if it is in `cacheKeys`', async () => {
+  it('passes with `expiry` if it is in `cacheKeys`', async () => {
     const fill: Call = async (redis) => void (await claim(redis));
     expect(await explore({ ...twice(fill), faults: ['expiry'], cacheKeys: ['wallet'] })).toMatchObject({
       isComplete: true,

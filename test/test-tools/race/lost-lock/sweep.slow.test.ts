@@ -6,7 +6,7 @@ import { Redlock, redisFence } from '../../../../src/redlock.ts';
 import { Budget } from '../../../../src/test-tools/race/run/budget.ts';
 import { quickOrFull } from '../../../support/effort.ts';
 import { readProjectFile } from '../../../support/project-files.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf, warningOf } from '../../../support/race/warning.ts';
 import { connect } from './clients.ts';
 import { hasBug, PROGRAM, type Program } from './section-model.ts';
 import { AMOUNTS, createAccount, WRONG_SECTIONS } from './sections.ts';
@@ -195,19 +195,19 @@ it.each(
   expect(mayFit.mock.lastCall?.[0]).toBeLessThan(tried);
 });
 
-it('warns if a holder repeats a read so often that it seems to wait', async () => {
-  expect(await warningOf({ ...prepare(`${'r'.repeat(101)}i`), schedules: 10 })).toContain(
+it('has no verdict if a holder repeats a read so often that it seems to wait', async () => {
+  expect(await noVerdictOf({ ...prepare(`${'r'.repeat(101)}i`), schedules: 10 })).toContain(
     'repeats one read more than 100 times',
   );
 });
 
-it('warns if the callers only change their lock', async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  expect(await explore(prepare('x'))).toMatchObject({ isComplete: true });
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining('changed nothing in Redis but their lock'));
+it('has no verdict if the callers only change their lock, unless the test has its own assertions', async () => {
+  expect(await noVerdictOf(prepare('x'))).toContain('changed nothing in Redis but their lock');
+  const bothReturn = (_: unknown, results: readonly unknown[]) => results.length === 2;
+  expect(await explore({ ...prepare('x'), finally: bothReturn })).toMatchObject({ isComplete: true });
 });
 
-it("doesn't warn if the lock protects a variable that shows in the results", async () => {
+it('passes if the lock protects a variable that shows in the results', async () => {
   const warn = vi.spyOn(console, 'warn');
   const redis = connect();
   const locks = new Redlock([redis]);

@@ -10,7 +10,7 @@ import { type Lock, Redlock } from '../../../../src/redlock.ts';
 import { openPglite } from '../../../support/pglite.ts';
 import { hasPostgres } from '../../../support/race/postgres.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 import { connect, count, openPool } from './clients.ts';
 
 type Using = (work: (lock: Lock) => Promise<unknown>) => Promise<unknown>;
@@ -37,9 +37,9 @@ function prepare(handle: Handler, options?: Partial<ExploreOptions>): ExploreOpt
 const reportOf = (...args: Parameters<typeof prepare>) => messageOf(explore(prepare(...args)));
 const fail = () => Promise.reject(new Error('conflict'));
 
-it('warns if the callers query a database, but change nothing except their lock', async () => {
+it('has no verdict if the callers query a database, but change nothing except their lock', async () => {
   const look: Handler = ({ using }) => using(async () => (await db.query('SELECT * FROM seats')).rows);
-  expect(await warningOf(prepare(look))).toContain('no caller changed anything');
+  expect(await noVerdictOf(prepare(look))).toContain('no caller changed anything');
 });
 
 describe('a failed call', () => {
@@ -76,9 +76,7 @@ describe('a failed call', () => {
     ).toContain('payments.charge() runs twice');
   });
 
-  it('warns if it has repeated a synchronous call', async () => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
+  it('has no verdict if it has repeated a synchronous call', async () => {
     const payments = { charge: vi.fn() };
     const pay: Handler = ({ redis, using }) =>
       using(async () => {
@@ -86,8 +84,9 @@ describe('a failed call', () => {
         payments.charge();
         if (!(await redis.setnx('paid', 1))) await fail();
       });
-    await explore(prepare(pay, { steps: { payments } }));
-    expect(warn.mock.lastCall?.[0]).toContain('a lost lock can repeat payments.charge');
+    expect(await noVerdictOf(prepare(pay, { steps: { payments } }))).toContain(
+      'a lost lock can repeat payments.charge',
+    );
   });
 
   it('fails if it has done its work without losing its lock', async () => {
@@ -101,7 +100,7 @@ describe('a failed call', () => {
     expect(report).not.toContain('ignore:');
   });
 
-  it('warns if nobody has done the work', async () => {
+  it('has no verdict if nobody has done the work', async () => {
     const handle: Handler = ({ redis, using }) =>
       using(async () => {
         await redis.incr('inside');
@@ -109,8 +108,8 @@ describe('a failed call', () => {
         await redis.decr('inside');
         await (isAlone ? redis.incr('total') : fail());
       });
-    expect(await warningOf(prepare(handle, { setup: (redis) => redis.set('inside', 0) }))).toMatch(
-      /nobody did the work after a lost lock.*result\?\.status === 500/,
+    expect(await noVerdictOf(prepare(handle, { setup: (redis) => redis.set('inside', 0) }))).toMatch(
+      /nobody did the work after a lost lock.*result\?\.status === 500/s,
     );
   });
 
@@ -121,7 +120,7 @@ describe('a failed call', () => {
     const read = async (redis: Redis) => {
       if ((await redis.get('total')) === '1') throw Object.assign(new Error('odd total 1'), { code: 'ODD' });
     };
-    expect(await warningOf({ ...options, clients: [clients[0]!, read] })).toContain(
+    expect(await noVerdictOf({ ...options, clients: [clients[0]!, read] })).toContain(
       "refused: (result) => result?.code === 'ODD'",
     );
   });
@@ -240,7 +239,7 @@ describe('an HTTP request', () => {
       using(async () => {
         if (!(await redis.get('paid'))) await payments.charge().then(() => redis.set('paid', 1));
       });
-    expect(await warningOf(prepare(pay))).toMatch(
+    expect(await noVerdictOf(prepare(pay))).toMatch(
       new RegExp(`POST \\S+/charges under its lock.*steps: \\{ ${target} }`),
     );
     expect(await reportOf(pay, { steps: target === 'fetch' ? { fetch } : { payments } })).toMatch(
@@ -248,7 +247,7 @@ describe('an HTTP request', () => {
     );
   });
 
-  it('needs no warning outside the lock', async () => {
+  it('passes outside the lock', async () => {
     const url = await startProvider();
     const handle: Handler = ({ redis, using }) => using(() => redis.incr('total')).then(() => post(url));
     expect((await explore(prepare(handle))).summary).toBe('all orders');

@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
 import { sampleCases } from '../../../support/effort.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 import { sleep } from '../applications/application.ts';
 
 const Bull = createRequire(import.meta.url)('bull');
@@ -85,18 +85,18 @@ it("a race that only shows in a job's result is found", async () => {
   );
 });
 
-it('warns if the jobs never run one at a time, so that there is nothing to compare them with', async () => {
+it('has no verdict if the jobs never run one at a time, so that there is nothing to compare them with', async () => {
   const { add, work } = LIBRARIES['Bee-Queue']!;
   // The worker always takes the second job while the first one sleeps.
   const job = async () => {
     await redis.incr('started');
     await sleep(100);
   };
-  const warning = await warningOf({
+  const message = await noVerdictOf({
     setup: async (client) => void [await add(client, {}), await add(client, {})],
     clients: [async (client) => void (await client.get('started'))],
     background: [() => work(job, 2)],
     sharesMemory: false,
   });
-  expect(warning).toContain('the workers always run several jobs at once');
+  expect(message).toContain('the workers always run several jobs at once');
 });

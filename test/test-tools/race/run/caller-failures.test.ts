@@ -2,7 +2,7 @@
 import type { Redis } from 'ioredis';
 import { describe, expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 
 const endingWith = (end: (redis: Redis) => unknown) => {
   const caller = async (redis: Redis) => [await redis.incr('visits'), await end(redis)][1];
@@ -25,8 +25,8 @@ describe.each([{ finally: () => true }, { always: () => true }])(
     it.each([
       ['throws Error: wrong password', () => Promise.reject(new Error('wrong password'))],
       ['returns {"status":500}', () => ({ status: 500 })],
-    ])('warns about a caller that always %s, which may be intended', async (text, end) => {
-      expect(await warningOf({ ...invariant, clients: endingWith(end) })).toContain(
+    ])('has no verdict on a caller that always %s, which may be intended', async (text, end) => {
+      expect(await noVerdictOf({ ...invariant, clients: endingWith(end) })).toContain(
         `caller a ${text} in every schedule`,
       );
     });
@@ -41,9 +41,9 @@ describe.each([{ finally: () => true }, { always: () => true }])(
 );
 
 it.each([500, 503])(
-  "explore() warns, but doesn't fail, if a caller always returns an object with the HTTP status %i",
+  'explore() fails without a verdict if a caller always returns an object with the HTTP status %i',
   async (status) => {
-    expect(await warningOf({ clients: endingWith(() => ({ status })) })).toContain(
+    expect(await noVerdictOf({ clients: endingWith(() => ({ status })) })).toContain(
       `caller a returns {"status":${status}} in every schedule`,
     );
   },

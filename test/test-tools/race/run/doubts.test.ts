@@ -1,8 +1,8 @@
-/** A warning shows each distinct doubt once, the likeliest race first. */
+/** `NoVerdict` shows each distinct doubt once, the likeliest race first. */
 import type { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 
 const repo = { findById: async (id: number) => ({ id }), describe: () => 'products' };
 const logger = { info: (_text: string) => {} };
@@ -15,18 +15,21 @@ async function fill(redis: Redis) {
 }
 
 it('names a repeated load before a repeated log line, and each of them once', async () => {
-  const warning = await warningOf({ steps: { logger, repo }, clients: [fill, fill], sharesMemory: false });
-  expect(warning.split('\n\n')[0]?.split('\n')).toEqual([
-    expect.stringMatching(/repo.findById\(1\) runs twice.* in `finally`\.$/),
+  const message = await noVerdictOf({ steps: { logger, repo }, clients: [fill, fill], sharesMemory: false });
+  expect(message.split('\n\n')).toEqual([
+    expect.stringMatching(/^Can't judge: repo.findById\(1\) runs twice/),
+    expect.stringMatching(/^ +a fill +b fill\n1 +EXISTS product/),
+    expect.stringMatching(/^That is a race condition, unless .* in `finally`\.$/),
     expect.stringMatching(
       /^Also, logger.info\("cache filled"\) runs twice.* take `logger` out of `steps`\.$/,
     ),
+    expect.stringMatching(/^\d+ schedules tried. To reproduce: /),
   ]);
 });
 
 it('is settled by taking the logger out of `steps`, if nothing else is repeated', async () => {
   const options = { clients: [fill, fill], sharesMemory: false };
-  expect(await warningOf({ ...options, steps: { logger } })).toContain('take `logger` out of `steps`');
+  expect(await noVerdictOf({ ...options, steps: { logger } })).toContain('take `logger` out of `steps`');
   expect(await explore(options)).toMatchObject({ isComplete: true });
 });
 
@@ -35,19 +38,24 @@ it("doesn't advise taking out an object that also has asynchronous calls", async
     await repo.findById(1);
     if (!(await redis.exists('name'))) await redis.set('name', repo.describe());
   };
-  expect(await warningOf({ steps: { repo }, clients: [describe, describe], sharesMemory: false })).toMatch(
-    /repo.describe\(\) runs twice.* in `finally`/,
+  expect(await noVerdictOf({ steps: { repo }, clients: [describe, describe], sharesMemory: false })).toMatch(
+    /repo.describe\(\) runs twice.* in `finally`/s,
   );
 });
 
-it('shows doubts that come from different schedules, with the schedule of the likeliest', async () => {
+it('shows doubts that come from different schedules, each with its steps', async () => {
   const visit = async (redis: Redis) => {
     if (!(await redis.exists('greeted'))) logger.info('first visit');
     await redis.set('greeted', 1);
     if (!(await redis.exists('product'))) await redis.set('product', (await repo.findById(1)).id);
   };
-  const warning = await warningOf({ steps: { logger, repo }, clients: [visit, visit], sharesMemory: false });
-  const [text, table] = warning.split('\n\n');
-  expect(text).toMatch(/findById.*\nAlso, logger.info/);
+  const message = await noVerdictOf({
+    steps: { logger, repo },
+    clients: [visit, visit],
+    sharesMemory: false,
+  });
+  const [text, table, , second, secondTable] = message.split('\n\n');
+  expect(`${text}\n${second}`).toMatch(/findById.*\nAlso, logger.info/);
+  expect(secondTable?.match(/EXISTS greeted → 0/g)).toHaveLength(2);
   expect(table?.match(/findById/g)).toHaveLength(2);
 });

@@ -9,6 +9,7 @@ import type { Redis } from 'ioredis';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { explore } from '../../../../src/race.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -28,8 +29,7 @@ const SLOW_SERVER = `
 const server = require('node:net').createServer((socket) => socket.on('data', () => setTimeout(() => socket.write('row'), 10)));
 server.listen(0, '127.0.0.1', () => require('node:worker_threads').parentPort.postMessage(server.address().port));`;
 
-it("waits for a real socket instead of firing the caller's timeout, and warns with its address", async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+it("waits for a real socket instead of firing the caller's timeout, and names its address", async () => {
   const worker = new Worker(SLOW_SERVER, { eval: true, execArgv: [] });
   onTestFinished(async () => void (await worker.terminate()));
   const [port] = await once(worker, 'message');
@@ -40,15 +40,12 @@ it("waits for a real socket instead of firing the caller's timeout, and warns wi
     socket.destroy();
     return redis.incr('queries');
   };
-  const { isComplete, summary } = await explore({ clients: [query, query] });
-  expect(isComplete).toBe(false);
-  expect(summary).toMatch(`the callers talked to 127.0.0.1:${port}, which the explorer doesn't control`);
-  expect(warn.mock.lastCall?.[0]).toMatch(
-    /^explore\(\) at test\/test-tools\/race\/runtime\/real-io\.slow\.test\.ts:\d+ found no race, but/,
+  expect(await noVerdictOf({ clients: [query, query] })).toContain(
+    `the callers talked to 127.0.0.1:${port}, which the explorer doesn't control`,
   );
 });
 
-it("doesn't warn about writes to a child process that come from outside the callers", async () => {
+it('ignores writes to a child process that come from outside the callers', async () => {
   const child = spawn(process.execPath, ['-e', 'process.stdin.resume()']);
   const pings = setInterval(() => child.stdin.write('ping'), 1);
   onTestFinished(() => {

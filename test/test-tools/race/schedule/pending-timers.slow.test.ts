@@ -1,4 +1,4 @@
-/** A timer that a schedule ends without firing causes a warning, unless its worker has run out of work. */
+/** A timer that a schedule ends without firing leaves no verdict, unless its worker has run out of work. */
 import { Queue, Worker } from 'bullmq';
 import type { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
@@ -6,7 +6,7 @@ import { Engine } from '../../../../src/index.ts';
 import { explore } from '../../../../src/race.ts';
 import { Redlock } from '../../../../src/redlock.ts';
 import { sleep } from '../../../support/race/rewrites.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 
 type Work = (redis: Redis) => unknown;
 
@@ -35,8 +35,8 @@ it.each<readonly [string, Work]>([
     'has a slow timer beside a fast one',
     (redis) => [setInterval(() => redis.llen('jobs'), 300), setTimeout(() => work(redis), 5_000)],
   ],
-])('warns about a worker that %s', async (_, worker) => {
-  expect(await warningOf(withWorker(worker))).toContain('background caller c still had a timer pending');
+])('has no verdict on a worker that %s', async (_, worker) => {
+  expect(await noVerdictOf(withWorker(worker))).toContain('background caller c still had a timer pending');
 });
 
 it.each<readonly [string, Work]>([
@@ -55,16 +55,16 @@ it.each<readonly [string, Work]>([
   expect(await explore(withWorker(worker))).toMatchObject({ isComplete: true });
 });
 
-it('warns about a worker that `setup` starts, also with `finally`', async () => {
+it('has no verdict on a worker that `setup` starts, also with `finally`', async () => {
   const setup = (redis: Redis) => void setInterval(() => work(redis), 100);
-  expect(await warningOf({ setup, clients: [enqueue, enqueue], finally: () => true })).toContain(
+  expect(await noVerdictOf({ setup, clients: [enqueue, enqueue], finally: () => true })).toContain(
     'an interval that `setup` started was still pending',
   );
 });
 
-it("warns if a queue's job is delayed until after the end", async () => {
+it("has no verdict if a queue's job is delayed until after the end", async () => {
   const add = async (connection: Redis) =>
     void (await new Queue('jobs', { connection }).add('job', {}, { delay: 5_000 }));
   const worker = () => new Worker('jobs', async () => {}, { connection: new Engine().ioredis() });
-  expect(await warningOf({ ...withWorker(worker), clients: [add] })).toContain('still had a timer pending');
+  expect(await noVerdictOf({ ...withWorker(worker), clients: [add] })).toContain('still had a timer pending');
 });

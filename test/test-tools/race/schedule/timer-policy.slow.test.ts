@@ -5,7 +5,7 @@ import type { Redis } from 'ioredis';
 import { describe, expect, it } from 'vitest';
 import { explore, RaceFound } from '../../../../src/race.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 import { sleep } from '../applications/application.ts';
 
 const count = async (redis: Redis) => void (await redis.set('n', Number(await redis.get('n')) + 1));
@@ -229,15 +229,15 @@ it("doesn't take the timeout of a caller that waits for another one's promise fo
 describe('an unreferenced timer', () => {
   const increment = (redis: Redis) => redis.incr('n');
 
-  it('in the background causes a warning if it would send commands while the callers finish without it', async () => {
+  it('in the background leaves no verdict if it would send commands while the callers finish without it', async () => {
     const beating = (ms: number) => ({
       clients: [increment, increment],
       background: [(redis: Redis) => void setInterval(() => redis.incr('beats'), ms).unref()],
     });
-    expect(await warningOf(beating(1_000))).toContain(
+    expect(await noVerdictOf(beating(1_000))).toContain(
       'background caller c sends commands from an `unref`ed timer',
     );
-    expect(await warningOf(beating(30_000))).toContain('background caller c still had a timer pending');
+    expect(await noVerdictOf(beating(30_000))).toContain('background caller c still had a timer pending');
   });
 
   it('in the background fires if nothing else can run', async () => {
@@ -320,12 +320,12 @@ describe('a timer that fires after its caller has returned', () => {
     expect(await explore({ clients: [type, type] })).toMatchObject({ isComplete: true });
   });
 
-  it('causes a warning if the outcome depends on whether the next caller starts before it fires', async () => {
+  it('leaves no verdict if the outcome depends on whether the next caller starts before it fires', async () => {
     const readNowWriteLater = async (redis: Redis) => {
       const n = Number(await redis.get('n'));
       setTimeout(() => redis.set('n', n + 1), 300);
     };
-    expect(await warningOf({ clients: [readNowWriteLater, readNowWriteLater] })).toContain(
+    expect(await noVerdictOf({ clients: [readNowWriteLater, readNowWriteLater] })).toContain(
       'the outcome changes if a call begins before the timer',
     );
   });
@@ -339,21 +339,21 @@ describe('a timer that fires after its caller has returned', () => {
     expect(await exploration).toMatchObject({ isComplete: true });
   });
 
-  it('causes a warning if it keeps sending commands forever', async () => {
+  it('leaves no verdict if it keeps sending commands forever', async () => {
     const beat = async (redis: Redis) =>
       void [await redis.incr('n'), setInterval(() => redis.incr('beats'), 1_000)];
-    expect(await warningOf({ clients: [beat, beat] })).toContain(
+    expect(await noVerdictOf({ clients: [beat, beat] })).toContain(
       'leaves a timer that keeps sending commands',
     );
   });
 
-  it('causes a warning if the `finally` check passes before the timer fires, but fails afterwards', async () => {
+  it('leaves no verdict if the `finally` check passes before the timer fires, but fails afterwards', async () => {
     const coolDown = async (redis: Redis) => {
       if (!(await redis.set('busy', 1, 'NX'))) return false;
       setTimeout(() => redis.del('busy'), 5_000);
       return true;
     };
-    const warning = await warningOf({ clients: [coolDown, coolDown], finally: (_, [a, b]) => a !== b });
-    expect(warning).toContain('`finally` fails once that timer has fired');
+    const message = await noVerdictOf({ clients: [coolDown, coolDown], finally: (_, [a, b]) => a !== b });
+    expect(message).toContain('`finally` fails once that timer has fired');
   });
 });

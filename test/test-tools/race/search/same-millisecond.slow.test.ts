@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 
 type Handler = (redis: Redis, user: string) => Promise<unknown>;
 
@@ -25,14 +25,14 @@ const windowByServerTime = (name: string) => (redis: Redis) =>
     'window',
   );
 
-it('warns about a sliding window that names its entries after the time', async () => {
+it('has no verdict on a sliding window that names its entries after the time', async () => {
   const limit = async (redis: Redis) => {
     if ((await redis.zcard('window')) >= 2) return false;
     await redis.zadd('window', Date.now(), Date.now());
     return true;
   };
-  expect(await warningOf(toOptions(limit, ['ada', 'bob', 'cy']))).toMatch(
-    /may have found a race.* \[true, true, true\] if they run in the same millisecond, but \[true, true, false\] if time/,
+  expect(await noVerdictOf(toOptions(limit, ['ada', 'bob', 'cy']))).toMatch(
+    /^Can't judge:.* \[true, true, true\] if they run in the same millisecond, but \[true, true, false\] if time/,
   );
 });
 
@@ -49,8 +49,8 @@ it.each<readonly [string, Handler, string]>([
     async (redis, user) => void (await redis.hset('log', new Date().toISOString(), user)),
     'members in log is 1',
   ],
-])('warns if %s', async (_, handle, expected) => {
-  expect(await warningOf(toOptions(handle))).toContain(`the number of ${expected}`);
+])('has no verdict if %s', async (_, handle, expected) => {
+  expect(await noVerdictOf(toOptions(handle))).toContain(`the number of ${expected}`);
 });
 
 it.each<readonly [string, Handler]>([
@@ -86,12 +86,12 @@ it.each<readonly [string, Handler]>([
   expect(await explore(toOptions(handle, ['ada', 'bob', 'cy']))).toMatchObject({ isComplete: true });
 });
 
-it('warns about a caller that polls forever once the clock has moved', async () => {
+it('has no verdict on a caller that polls forever once the clock has moved', async () => {
   const handle = async (redis: Redis) => {
     await redis.set('start', Date.now(), 'NX');
     while (Number(await redis.get('start')) !== Date.now());
   };
-  expect(await warningOf(toOptions(handle))).toMatch(
+  expect(await noVerdictOf(toOptions(handle))).toMatch(
     /doesn't finish if a millisecond passes between the calls/,
   );
 });

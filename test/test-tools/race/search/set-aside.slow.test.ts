@@ -1,4 +1,4 @@
-/** Ordinary code that could hide a race. The explorer must find it, or say that the search is incomplete. */
+/** Ordinary code that could hide a race. The explorer must find it, or fail without a verdict. */
 import { execFile } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { type ExploreOptions, explore, type RaceFound } from '../../../../src/race.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
 import { runInForm, SLEEPS, type Sleep, sleep } from '../../../support/race/rewrites.ts';
-import { warningOf } from '../../../support/race/warning.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 import type { Services } from '../applications/application.ts';
 import { TIMING } from '../applications/timing.ts';
 
@@ -80,29 +80,29 @@ it('lets an unrefed interval of a saved function renew a lock during a sleep', a
   expect(await exploration).toMatchObject({ isComplete: true });
 });
 
-it("doesn't fire a timer that is cleared by its ID, and warns that it ran in real time", async () => {
+it("doesn't fire a timer that is cleared by its ID, and reports that it ran in real time", async () => {
   const guarded = async (redis: Redis) => {
     const id = Number(savedSetTimeout(() => redis.set('timed out', 1), 20_000));
     await increment(redis);
     savedClearTimeout(id);
   };
   const isClean = async (redis: Redis) => !(await redis.exists('timed out'));
-  expect(await warningOf({ clients: [guarded, increment], finally: isClean })).toContain(
+  expect(await noVerdictOf({ clients: [guarded, increment], finally: isClean })).toContain(
     'converts a timer to a number',
   );
 });
 
-it("warns if Node's timers lack a private field that the explorer uses", async () => {
+it("has no verdict if Node's timers lack a private field that the explorer uses", async () => {
   const timer = savedSetTimeout(() => {}, 0);
   const prototype = Object.getPrototypeOf(timer);
   Object.defineProperty(prototype, '_timerArgs', { configurable: true, get: () => undefined, set: () => {} });
   onTestFinished(() => void delete prototype._timerArgs);
-  expect(await warningOf({ clients: [increment, increment] })).toContain("doesn't recognise the timers");
+  expect(await noVerdictOf({ clients: [increment, increment] })).toContain("doesn't recognise the timers");
 });
 
-it("warns if a background caller's unrefed timer sleeps, and then sends a command", async () => {
+it("has no verdict if a background caller's unrefed timer sleeps, and then sends a command", async () => {
   const flushLater = (redis: Redis) => void setTimeout(() => sleep(5).then(() => redis.del('n')), 20).unref();
-  expect(await warningOf({ clients: [increment, increment], background: [flushLater] })).toContain(
+  expect(await noVerdictOf({ clients: [increment, increment], background: [flushLater] })).toContain(
     'sends commands from an `unref`ed timer',
   );
 });
@@ -118,9 +118,9 @@ it('replays an older code, in which a call of a mock that sleeps is one step', a
   expect(await messageOf(exploration)).toContain('mailer.send() runs twice');
 });
 
-it('warns about what it sets aside when it replays a single schedule, too', async () => {
+it('fails for what it sets aside when it replays a single schedule, too', async () => {
   const lock = (redis: Redis) => increment(redis).then(() => () => redis.del('n'));
-  expect(await warningOf({ clients: [lock, lock], schedule: 'ab' })).toContain("which can't be compared");
+  expect(await noVerdictOf({ clients: [lock, lock], schedule: 'ab' })).toContain("which can't be compared");
 });
 
 it("doesn't fire a saved function's timer after it has been cleared", async () => {
@@ -153,14 +153,14 @@ it("doesn't fire a timeout while a server in this process delays its reply", asy
   expect(await exploration).toMatchObject({ isComplete: true });
 });
 
-it("warns if a timeout fires before a caller's child process has finished", async () => {
+it("has no verdict if a timeout fires before a caller's child process has finished", async () => {
   const convert = async (redis: Redis) => {
     const child = execFile(process.execPath, ['-e', 'process.stdin.resume()']);
     await Promise.race([once(child, 'exit'), sleep(5_000)]);
     child.kill();
     return increment(redis);
   };
-  expect(await warningOf({ clients: [convert, increment], sharesMemory: false })).toContain(
+  expect(await noVerdictOf({ clients: [convert, increment], sharesMemory: false })).toContain(
     'while its child process was running',
   );
 });
@@ -168,11 +168,11 @@ it("warns if a timeout fires before a caller's child process has finished", asyn
 describe('a call that is named like a read', () => {
   const origin = { fetchPage: async () => 'html' };
 
-  it('causes a warning if two callers make it where one would do', async () => {
+  it('leaves no verdict if two callers make it where one would do', async () => {
     const get = async (redis: Redis) => {
       if (!(await redis.exists('page'))) await redis.set('page', await origin.fetchPage());
     };
-    expect(await warningOf({ steps: { origin }, clients: [get, get] })).toContain(
+    expect(await noVerdictOf({ steps: { origin }, clients: [get, get] })).toContain(
       'origin.fetchPage() runs twice, but if the calls run one at a time, it runs once',
     );
   });
@@ -183,12 +183,12 @@ describe('a call that is named like a read', () => {
     return redis.del('lock');
   };
 
-  it('causes a warning if a caller repeats it when it retries', async () => {
+  it('leaves no verdict if a caller repeats it when it retries', async () => {
     const get = withLock(
       () => origin.fetchPage(),
       () => sleep(10).then(() => origin.fetchPage().then(() => false)),
     );
-    expect(await warningOf({ steps: { origin }, clients: [get, get], sharesMemory: false })).toContain(
+    expect(await noVerdictOf({ steps: { origin }, clients: [get, get], sharesMemory: false })).toContain(
       'origin.fetchPage() runs 3 times, but if the calls run one at a time, it runs twice',
     );
   });
@@ -206,11 +206,11 @@ describe('a call that is named like a read', () => {
     });
   });
 
-  it('causes a warning, not an error, if its arguments change from run to run', async () => {
+  it('leaves no verdict, but is no race, if its arguments change from run to run', async () => {
     const api = { getUser: async (_requestNumber: number) => 'ada' };
     let count = 0;
     const get = (redis: Redis) => api.getUser(count++).then(() => increment(redis));
-    expect(await warningOf({ steps: { api }, clients: [get, get] })).toContain(
+    expect(await noVerdictOf({ steps: { api }, clients: [get, get] })).toContain(
       'the calls of api.getUser differed between two runs',
     );
   });
@@ -232,40 +232,40 @@ describe.each<[string, string, (id: unknown) => unknown]>([
     sharesMemory: false,
   });
 
-  it('causes a warning if it is duplicated, each time with a new request ID', async () => {
+  it('leaves no verdict if it is duplicated, each time with a new request ID', async () => {
     const callOnce = (claim: (redis: Redis) => Promise<unknown>) =>
       twice(async (redis) => {
         if (await claim(redis)) await call(crypto.randomUUID()).then(() => redis.set('done', 1));
       });
-    expect(await warningOf(callOnce(async (redis) => !(await redis.exists('done'))))).toMatch(
+    expect(await noVerdictOf(callOnce(async (redis) => !(await redis.exists('done'))))).toMatch(
       new RegExp(`api.${name}\\("<random.*runs (once|twice), but`),
     );
     expect(await explore(callOnce((redis) => redis.setnx('done', 1)))).toMatchObject({ isComplete: true });
   });
 
-  it('causes a warning if it is skipped', async () => {
+  it('leaves no verdict if it is skipped', async () => {
     const finishTask = async (redis: Redis) => {
       const isLast = await redis.exists('finished');
       await redis.incr('finished');
       if (isLast) await call('all done');
     };
-    expect(await warningOf(twice(finishTask))).toContain(`api.${name}("all done") never runs`);
+    expect(await noVerdictOf(twice(finishTask))).toContain(`api.${name}("all done") never runs`);
   });
 
-  it('causes a warning if it gets a stale argument', async () => {
+  it('leaves no verdict if it gets a stale argument', async () => {
     const report = async (redis: Redis) => call(await increment(redis).then(() => redis.get('n')));
-    expect(await warningOf(twice(report))).toMatch(/"1"\) never runs|"2"\) runs twice/);
+    expect(await noVerdictOf(twice(report))).toMatch(/"1"\) never runs|"2"\) runs twice/);
   });
 });
 
-it('warns about a synchronous call of a caller that then claims to have done nothing', async () => {
+it('has no verdict on a synchronous call of a caller that then claims to have done nothing', async () => {
   const mailer = { send: () => {} };
   const notify = async (redis: Redis) => {
     if (await redis.exists('sent')) return 409;
     mailer.send();
     return (await redis.setnx('sent', 1)) ? 200 : 409;
   };
-  expect(await warningOf({ steps: { mailer }, clients: [notify, notify] })).toContain('send() runs twice');
+  expect(await noVerdictOf({ steps: { mailer }, clients: [notify, notify] })).toContain('send() runs twice');
 });
 
 it("doesn't let a failed call stand in for one that succeeds in a serial execution", async () => {
@@ -283,7 +283,7 @@ it("doesn't let a failed call stand in for one that succeeds in a serial executi
 });
 
 it.each(['info', 'Info'])(
-  'only warns if an argument of %s changes slowly, as the uptime does',
+  'has no verdict if an argument of %s changes slowly, as the uptime does',
   async (name) => {
     const logger = { [name]: (_seconds: number) => (name === 'Info' ? Promise.resolve() : undefined) };
     let scheduleCount = 0;
@@ -292,7 +292,7 @@ it.each(['info', 'Info'])(
       await increment(redis).then(() => increment(redis));
     };
     const setup = () => scheduleCount++;
-    expect(await warningOf({ steps: { logger }, setup, clients: [visit, visit] })).toContain(
+    expect(await noVerdictOf({ steps: { logger }, setup, clients: [visit, visit] })).toContain(
       `the calls of logger.${name} differed`,
     );
   },
@@ -331,7 +331,7 @@ describe('a capitalised name in `steps`', () => {
   });
 });
 
-it('warns about a caller that polls in vain after the other one has finished', async () => {
+it('has no verdict on a caller that polls in vain after the other one has finished', async () => {
   const wait = async (redis: Redis) => {
     if (await redis.get('result')) return 'done';
     await redis.del('signal');
@@ -341,7 +341,7 @@ it('warns about a caller that polls in vain after the other one has finished', a
   };
   const finish = async (redis: Redis) => void (await redis.mset('result', 1, 'signal', 1));
   const options = { clients: [wait, finish], cacheKeys: ['signal'], sharesMemory: false };
-  expect(await warningOf(options)).toContain('times out after another one has finished');
+  expect(await noVerdictOf(options)).toContain('times out after another one has finished');
 });
 
 it.each(['ioredis 6, imported', 'node-redis 6, imported'])(

@@ -1,12 +1,23 @@
 /** Commands on one connection keep their order, so code that relies on that is not reported as a race. */
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { type ExploreOptions, explore, RaceFound } from '../../../../src/race.ts';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import {
+  type Exploration,
+  type ExploreOptions,
+  explore,
+  NoVerdict,
+  RaceFound,
+} from '../../../../src/race.ts';
 
 const ONE_CONNECTION = "races between two servers weren't checked";
 
-beforeEach(() => void vi.spyOn(console, 'warn').mockImplementation(() => {}));
+/** Returns the summary of a pass, or the message of a `NoVerdict`. */
+const describeEnding = (exploration: Promise<Exploration>) =>
+  exploration.then(
+    ({ summary }) => summary,
+    (error) => (error instanceof NoVerdict ? error.message : Promise.reject(error)),
+  );
 afterEach(() => void vi.restoreAllMocks());
 
 interface Client {
@@ -46,7 +57,7 @@ describe.each([
       };
       return { setup: (own) => [(isSeeded = false), own.get('day')][1], clients: [next, next] };
     });
-    expect((await exploration).summary).toContain(summary);
+    expect(await describeEnding(exploration)).toContain(summary);
   });
 
   it.each([false, true])(
@@ -65,7 +76,7 @@ describe.each([
           finally: async () => (await redis().get('theme')) === theme,
         };
       });
-      expect((await exploration).summary).toContain(sharesClient ? 'all orders' : ONE_CONNECTION);
+      expect(await describeEnding(exploration)).toContain(sharesClient ? 'all orders' : ONE_CONNECTION);
     },
   );
 
@@ -82,7 +93,7 @@ describe.each([
         finally: async () => (await redis().get('theme')) === theme,
       };
     });
-    expect((await exploration).summary).toContain(ONE_CONNECTION);
+    expect(await describeEnding(exploration)).toContain(ONE_CONNECTION);
   });
 
   it('are still reported for a race that would only occur if they ran in separate processes', async () => {

@@ -2,6 +2,7 @@
 import type { Redis } from 'ioredis';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { explore, RaceFound } from '../../../../src/race.ts';
+import { noVerdictOf } from '../../../support/race/warning.ts';
 import { sleep } from '../applications/application.ts';
 
 afterEach(() => {
@@ -104,13 +105,14 @@ describe('a per-time-window counter behind a lock that makes a caller sleep', ()
   );
 
   it.each(BOUNDARIES)(
-    'makes explore() warn of an assertion that fails at the window boundary, with a replay code (clock %s, window %i ms, sleep %i ms)',
+    'has no verdict on an assertion that fails at the window boundary, and gives a replay code and a time that passes (clock %s, window %i ms, sleep %i ms)',
     async (time, windowMs, sleepMs) => {
       travelTo(`2031-12-31T${time}Z`);
-      const warnings = captureWarnings();
-      expect(await explore(asserting(windowMs, sleepMs))).toMatchObject({ isComplete: false });
-      const [, schedule = ''] = /TIDELOCK_ORDER='(@.+?)'/.exec(String(warnings)) ?? [];
+      const message = await noVerdictOf(asserting(windowMs, sleepMs));
+      const [, schedule = ''] = /TIDELOCK_ORDER='(@.+?)'/.exec(message) ?? [];
       await expect(explore({ ...asserting(windowMs, sleepMs), schedule })).rejects.toBeInstanceOf(RaceFound);
+      travelTo(/set your fake time to (\S+Z)/.exec(message)![1]!);
+      expect(await explore(asserting(windowMs, sleepMs))).toMatchObject({ isComplete: true });
     },
   );
 
