@@ -1,10 +1,8 @@
 /** Lists how the data, rows and writes of two outcomes differ. */
-import type { KeySnapshot } from '../redis/final-data.ts';
+import { ageSeededValue, type KeySnapshot } from '../redis/final-data.ts';
 import { isPossibleWrite, type Write } from '../runtime/actor.ts';
 import { subtract } from '../runtime/multiset.ts';
 import type { Outcome } from './outcome.ts';
-
-const MISSING_KEY_SNAPSHOT: KeySnapshot = { text: undefined, expiresAtMs: undefined };
 
 /** A value in this schedule, and in the serial one. */
 export type Sides<Value> = Readonly<Record<'actual' | 'expected', Value>>;
@@ -20,8 +18,7 @@ export type Difference =
 export function compareEffects(own: Outcome, serial: Outcome): readonly Difference[] {
   const differences: Difference[] = [];
   for (const name of new Set([...own.data.keys(), ...serial.data.keys()])) {
-    const actual = own.data.get(name) ?? MISSING_KEY_SNAPSHOT;
-    const expected = serial.data.get(name) ?? MISSING_KEY_SNAPSHOT;
+    const [actual, expected] = [readKey(own, name, serial), readKey(serial, name, own)];
     if (!haveSameValue(actual, expected) || hasTtl(actual) !== hasTtl(expected))
       differences.push({ kind: 'key', name: name.replace(/^0 /, ''), actual, expected });
   }
@@ -33,6 +30,11 @@ export function compareEffects(own: Outcome, serial: Outcome): readonly Differen
     ...certain,
     ...compareWrites(own, serial, isPossibleWrite),
   ];
+}
+
+/** If only the other outcome lists a key, it is either missing from this one, or still as `setup` has left it. */
+function readKey({ data, clockTimesMs }: Outcome, name: string, other: Outcome): KeySnapshot {
+  return data.get(name) ?? ageSeededValue(other.data.get(name)?.seeded, clockTimesMs.at(-1) ?? 0);
 }
 
 /** The members of a sorted set are in another order after their IDs have been renamed. Each includes its score. */

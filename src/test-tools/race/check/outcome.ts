@@ -97,7 +97,7 @@ export async function captureOutcome(
     results: actors.map(formatActorResult),
     resultDetails: actors.map(readResultDetails),
     refusalKinds,
-    data: new Map([...readFinalData(host.server)].filter(([name]) => !ignored.ignoresKey(name))),
+    data: new Map([...readFinalData(host)].filter(([name]) => !ignored.ignoresKey(name))),
     rowChanges,
     serialIds,
     writes: [...calls, ...possibleWrites, ...host.server.applicationMessages],

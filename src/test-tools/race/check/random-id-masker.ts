@@ -92,7 +92,10 @@ export class RandomIdMasker {
     );
     // The IDs of each author are numbered. Those of `setup` have no letter.
     const [labels, counts] = [new Map<string, string>(), new Map<number, number>()];
-    for (const [caller, text] of [...outcome.listSentTexts(), ...returned.entries()])
+    const texts = [...outcome.listSentTexts(), ...returned.entries()];
+    // Splitting all that a large `setup` has sent into words would take longer than the schedule.
+    const mayHaveId = ([, text]: (typeof texts)[number]) => [...random].some((word) => text.includes(word));
+    for (const [caller, text] of texts.filter(mayHaveId))
       for (const word of text.match(WORD_PATTERN) ?? []) {
         if (!random.has(word) || labels.has(word)) continue;
         counts.set(caller, (counts.get(caller) ?? 0) + 1);

@@ -4,14 +4,13 @@
  */
 import { nextTick, realSetImmediate } from '../../../base/event-loop.ts';
 import type { Reply } from '../../../base/reply.ts';
-import type { Command } from '../../../embedded/core/command/command.ts';
-import { RequestDecoder } from '../../../embedded/wire/decoder.ts';
 import { ReplyWriter } from '../../../embedded/wire/encoder.ts';
 import type { ClientConnection, SocketEvents } from '../../simulation/network.ts';
 import type { Actor, Operation, Step } from '../runtime/actor.ts';
 import type { ActorContext, RaceRuntime } from '../runtime/race-runtime.ts';
 import { isLockProtocol, listEnteredKeys, touchesFence } from './lock-scripts.ts';
 import { commandName } from './request-formatter.ts';
+import { RequestReader } from './request-reader.ts';
 import type { Argv, RedisServer, Request } from './server.ts';
 import { SessionPeer } from './session-peer.ts';
 
@@ -59,7 +58,7 @@ export class Connection implements ClientConnection {
   readonly #events: SocketEvents;
   readonly #writer = new ReplyWriter();
   #host: ConnectionHost;
-  #decoder: RequestDecoder<Command>;
+  #reader: RequestReader;
   #peer: SessionPeer;
   #isSuspended = false;
   #isInTransaction = false;
@@ -72,7 +71,7 @@ export class Connection implements ClientConnection {
     this.#events = events;
     this.openingActor = host.runtime.context.actor;
     this.#peer = new SessionPeer(host.server);
-    this.#decoder = new RequestDecoder(host.server.commandTable);
+    this.#reader = new RequestReader(host.server.commandTable);
     realSetImmediate(open);
   }
 
@@ -83,10 +82,7 @@ export class Connection implements ClientConnection {
   write(input: Buffer): void {
     if (this.#isSuspended) this.#resume();
     this.#host.runtime.recordActivity();
-    this.#decoder.feed(input, 0, input.length);
-    while (this.#decoder.next())
-      this.#onRequest({ argv: this.#decoder.argv, command: this.#decoder.command });
-    this.#decoder.copyUnreadInput();
+    for (const request of this.#reader.read(input)) this.#onRequest(request);
   }
 
   #onRequest(request: Request): void {
@@ -216,7 +212,7 @@ export class Connection implements ClientConnection {
     this.#host = this.#host.latestHost;
     const { server } = this.#host;
     this.#peer = new SessionPeer(server);
-    this.#decoder = new RequestDecoder(server.commandTable);
+    this.#reader = new RequestReader(server.commandTable);
     this.#peer.session.resp = resp;
     server.select(this.#peer.session, db.index);
     this.sharedPeer = undefined;

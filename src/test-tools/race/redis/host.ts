@@ -20,8 +20,10 @@ import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { ConnectStepTracker } from './connect-step-tracker.ts';
 import { Connection, type OperationParts } from './connection.ts';
 import { DivertedSockets } from './diverted-sockets.ts';
+import type { KeySnapshot } from './final-data.ts';
 import { findLockRole, listEnteredKeys, runsLockScript, touchesFence } from './lock-scripts.ts';
 import { commandName, RequestFormatter } from './request-formatter.ts';
+import { SeededKeys } from './seeded-keys.ts';
 import { type Argv, RedisServer, SERVER_ADDRESS } from './server.ts';
 import { SessionPeer } from './session-peer.ts';
 
@@ -39,6 +41,7 @@ export interface HostOptions {
 export class RedisHost implements ExclusiveRouter {
   readonly runtime: RaceRuntime;
   readonly server: RedisServer;
+  readonly seededKeys = new SeededKeys<KeySnapshot>();
   readonly requestFormatter = new RequestFormatter();
   readonly connections = new Set<Connection>();
   readonly network: Network;
@@ -65,6 +68,7 @@ export class RedisHost implements ExclusiveRouter {
   constructor(runtime: RaceRuntime, { hasReplica, sharesClient }: HostOptions) {
     this.runtime = runtime;
     this.server = new RedisServer(runtime, { hasReplica });
+    this.server.onWrite = (db, argv, listKeys) => this.seededKeys.recordWrite(db, argv, listKeys);
     this.#sharesClient = sharesClient;
     this.connectSteps = new ConnectStepTracker(runtime);
     this.network = {

@@ -26,6 +26,7 @@ import {
   recogniseQueue,
 } from './job-queues.ts';
 import { runsLockScript } from './lock-scripts.ts';
+import { SetupCache } from './setup-cache.ts';
 
 /** The address that clients appear to be connected to, whatever address they were given. */
 export const SERVER_ADDRESS = { host: '127.0.0.1', port: 6379 };
@@ -73,6 +74,14 @@ export class RedisServer {
   readonly queues = new Map<string, Queue>();
   /** If set, it is called after each scheduled request. */
   onKeyAccesses: ((accesses: readonly KeyAccess[]) => void) | undefined;
+  /** If set, it is called before each command that may write. */
+  onWrite: ((db: number, argv: Argv, listKeys: () => readonly ByteString[] | 'all') => void) | undefined;
+  readonly setupCache = new SetupCache({
+    run: ({ db, argv }) => this.#runInternalRequest(db, argv),
+    copyData: () => this.#copyData(),
+  });
+  /** The keys that the callers' steps have used in any schedule. */
+  readonly #usedResources = new Set<string>();
   readonly #accessByKey = new Map<string, KeyAccess>();
   readonly #runtime: RaceRuntime;
   readonly #inspectorSession: Session;
@@ -86,7 +95,7 @@ export class RedisServer {
 
   constructor(runtime: RaceRuntime, { hasReplica = false } = {}) {
     this.#runtime = runtime;
-    this.engine = new Engine({ world: createEngineWorld(runtime), ...optionsFromEnvironment() });
+    this.engine = createEngine(runtime);
     const { core } = this.engine;
     this.#replica = hasReplica ? new RedisServer(runtime) : undefined;
     this.#inspectorSession = this.openSession(SILENT_PEER);
@@ -100,6 +109,8 @@ export class RedisServer {
     const invoke = core.executor.invoke.bind(core.executor);
     core.executor.invoke = (command, argv) => {
       if (command.name === 'eval' || command.name === 'evalsha') this.#recordQueue(argv);
+      if (command.mask & FLAGS.write)
+        this.onWrite?.(core.executor.ctx.db.index, argv, () => listWrittenKeys(command, argv));
       if (this.#runningRequest !== undefined) {
         addKeysToFootprint(this.#runningRequest.footprint, core.executor.ctx.db.index, { command, argv });
         if (this.onKeyAccesses) this.#recordAccesses(command, argv, this.#runningRequest.request);
@@ -244,7 +255,8 @@ export class RedisServer {
     if (footprint === undefined) {
       const run = () => executor.execute(session, request.command, request.argv);
       const isReadyCheck = request.command?.name === 'info' && request.argv.length === 1;
-      return isReadyCheck && this.#runtime.scheduledActor ? (this.#readyCheckReply ??= run()) : run();
+      if (isReadyCheck && this.#runtime.scheduledActor) return (this.#readyCheckReply ??= run());
+      return this.setupCache.execute(session, request, run);
     }
     const { writeCount } = this;
     const own = new Footprint();
@@ -258,6 +270,7 @@ export class RedisServer {
       for (const name of own.potentialWrites) locks.ownResources.add(name);
     const hasWritten = this.writeCount !== writeCount || reply === undefined;
     if (this.#replica !== undefined) footprint[hasWritten ? 'writes' : 'reads'].add(REPLICATION_RESOURCE);
+    for (const name of [...own.reads, ...own.potentialWrites]) this.#usedResources.add(name);
     for (const name of own.reads) footprint.reads.add(name);
     for (const name of own.potentialWrites) {
       footprint.potentialWrites.add(name);
@@ -293,26 +306,54 @@ export class RedisServer {
 
   /** Runs a command on the explorer's own session, outside any schedule. */
   runInternalCommand(db: number, ...args: readonly string[]): Reply {
-    const argv = args.map(bytes);
+    return this.#runInternalRequest(db, args.map(bytes));
+  }
+
+  #runInternalRequest(db: number, argv: Argv): Reply {
     this.select(this.#inspectorSession, db);
     return this.execute(this.#inspectorSession, { argv, command: this.findCommand(argv) }) as Reply;
   }
 
-  get keys(): readonly KeyLocation[] {
+  findKeys(accepts: (key: ByteString) => boolean = () => true): readonly KeyLocation[] {
     return this.engine.core.keyspace.databases.flatMap((database) =>
-      database.keys(() => true).map((key) => ({ db: database.index, key })),
+      database.keys(accepts).map((key) => ({ db: database.index, key })),
     );
   }
 
-  /** The keys that have a TTL. */
-  get keysWithTtl(): readonly KeyLocation[] {
-    return this.keys.filter(({ db, key }) => (this.runInternalCommand(db, 'PTTL', key) as number) >= 0);
+  findKeysWithTtl(accepts?: (key: ByteString) => boolean): readonly KeyLocation[] {
+    const { databases } = this.engine.core.keyspace;
+    if (databases.every(({ volatileSize }) => volatileSize === 0)) return [];
+    return this.findKeys(accepts).filter(({ db, key }) => databases[db]?.expiryOf(key) !== undefined);
+  }
+
+  /** Whether a key has a TTL, and a caller could notice when it expires. */
+  get hasUsedKeyWithTtl(): boolean {
+    const used = this.#usedResources;
+    return this.findKeysWithTtl().some(
+      (place) => used.has(ALL_KEYS_RESOURCE) || used.has(resourceName(place)),
+    );
+  }
+
+  /** Runs `setup` on the empty server. A replica has to see each write, so none is skipped then. */
+  async runSetup(setup: () => Promise<void>): Promise<void> {
+    if (this.#replica === undefined) this.setupCache.begin(this.#runtime.clock.nowMs);
+    try {
+      await setup();
+    } finally {
+      for (const { db, argv } of this.setupCache.end()) this.onWrite?.(db, argv, () => 'all');
+    }
+  }
+
+  #copyData(): () => void {
+    const { core: copy } = createEngine(this.#runtime);
+    copy.copyDataFrom(this.engine.core);
+    return () => this.engine.core.copyDataFrom(copy);
   }
 
   /** Copies the data and functions, and returns a function that adds them again after `reset`. */
   snapshotData(): () => void {
     const functions = this.runInternalCommand(0, 'FUNCTION', 'DUMP') as ByteString;
-    const keys = this.keys.map(({ db, key }) => {
+    const keys = this.findKeys().map(({ db, key }) => {
       const ttlMs = String(Math.max(0, this.runInternalCommand(db, 'PTTL', key) as number));
       return { db, words: [key, ttlMs, this.runInternalCommand(db, 'DUMP', key) as ByteString] };
     });
@@ -338,6 +379,10 @@ export interface Request {
   readonly command: Command | undefined;
 }
 
+function createEngine(runtime: RaceRuntime): Engine {
+  return new Engine({ world: createEngineWorld(runtime), ...optionsFromEnvironment() });
+}
+
 /** The engine needs no timers, because the scheduler ends blocking commands itself. */
 function createEngineWorld(runtime: RaceRuntime): World {
   return {
@@ -360,6 +405,11 @@ function createsOnlyIfMissing({ name }: Command, argv: Argv): boolean {
 /** Scripts can use any key, and so can the patterns of `SORT … BY` and `SORT … GET`. */
 function hasUndeclaredKeys({ group, name }: Command): boolean {
   return group === 'scripting' || name === 'sort' || name === 'sort_ro';
+}
+
+function listWrittenKeys(command: Command, argv: Argv): readonly ByteString[] | 'all' {
+  const positions = keyPositions(command.keys ?? [], argv) ?? [];
+  return positions.length === 0 || hasUndeclaredKeys(command) ? 'all' : positions.map((at) => argv[at]!);
 }
 
 function addKeysToFootprint(

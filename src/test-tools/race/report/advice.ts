@@ -141,16 +141,16 @@ function writeAssertion(serialOutcomes: SerialOutcomes, library: ClientLibrary):
   const { outcomesWithMostCallers: finals, outcomes } = serialOutcomes;
   if (finals.some(({ rowChanges, writes }) => rowChanges.length + writes.length > 0)) return undefined;
   const describe = (key: KeySnapshot | undefined) => key && `${key.text} ${hasTtl(key)}`;
+  const listValues = (name: string, all: typeof outcomes) => {
+    const seeded = outcomes.find(({ data }) => data.has(name))?.data.get(name)?.seeded;
+    return all
+      .map(({ data }) => data.get(name) ?? seeded)
+      .map((key) => (key?.text === undefined ? undefined : key));
+  };
   const changed = [...new Set(outcomes.flatMap(({ data }) => [...data.keys()]))].filter(
-    (name) => new Set(outcomes.map(({ data }) => describe(data.get(name)))).size > 1,
+    (name) => new Set(listValues(name, outcomes).map(describe)).size > 1,
   );
-  const checks = changed.map((name) =>
-    writeKeyCheck(
-      name,
-      finals.map(({ data }) => data.get(name)),
-      library,
-    ),
-  );
+  const checks = changed.map((name) => writeKeyCheck(name, listValues(name, finals), library));
   const line = checks.join(' && ');
   const isUsable = checks.length > 0 && !checks.includes(undefined) && line.length <= MAX_ASSERTION_LENGTH;
   return isUsable && !UNSTABLE_TEXT_PATTERN.test(line) ? line : undefined;

@@ -288,7 +288,8 @@ export class Execution {
   #listExpiringKeys(): readonly KeyLocation[] {
     const { server } = this.#sandbox.host;
     const usesLocks = this.#sandbox.runtime.locks.grants.length > 0;
-    return usesLocks ? removeInternalLockKeys(server, server.keysWithTtl) : server.keysWithTtl;
+    const keys = server.findKeysWithTtl();
+    return usesLocks ? removeInternalLockKeys(server, keys) : keys;
   }
 
   /** Returns the move that advances time to the next timer or timeout, unless waiting can't lead to progress. */
@@ -305,8 +306,7 @@ export class Execution {
       const isOver = !hasBackground || isIdle || atMs > this.#lastClientRunAtMs + BACKGROUND_GRACE_MS;
       if (isOver && !this.hasTrailingTimer) return undefined;
     } else if (canStart) {
-      if ((isIdle && host.server.keysWithTtl.length === 0) || this.moves.length > MAX_MOVES / 2)
-        return undefined;
+      if ((isIdle && !host.server.hasUsedKeyWithTtl) || this.moves.length > MAX_MOVES / 2) return undefined;
     } else if (!Number.isFinite(atMs)) atMs = this.#findLastResortTimerMs();
     return Number.isFinite(atMs) ? { kind: 'wait', ms: atMs - this.nowMs } : undefined;
   }

@@ -98,7 +98,7 @@ export class Sandbox {
     this.world = createWorld(runtime);
     this.timerPolicy = new TimerPolicy(runtime);
     this.host = new RedisHost(runtime, options);
-    this.lockSteps = new LockSteps(runtime, this.host.server);
+    this.lockSteps = new LockSteps(runtime, this.host);
     this.keyLocks = new KeyLocks(runtime, this.host.server, this.lockSteps);
     this.ignored = options.ignored;
     runtime.locks.canBeLost = options.losesLocks;
@@ -201,6 +201,7 @@ export class Sandbox {
       await this.quiescence.settle([actor]);
       const wakesAtMs = this.runtime.clock.wakesAtMs(actor);
       if (actor.callOutcome !== undefined || !Number.isFinite(wakesAtMs) || this.runtime.isInterrupted) break;
+      this.host.server.setupCache.bypass();
       await this.advanceTime(wakesAtMs);
     }
     if (this.runtime.isInterrupted)

@@ -80,11 +80,17 @@ export function haveSimilarResults(one: Outcome, other: Outcome): boolean {
   return mask(one) === mask(other);
 }
 
-/** Counts the keys, the members of each key and the rows of each table. */
+/** Counts the keys, the members of each key and the rows of each table. Seeded data that other outcomes leave out doesn't count. */
 export function countItems({ data, rowChanges }: Outcome): ReadonlyMap<string, number> {
-  const counts = new Map([['keys', data.size]]);
-  for (const [name, { members }] of data)
-    if (members !== undefined) counts.set(`members in ${name.replace(/^0 /, '')}`, members.length);
+  const counts = new Map([['keys', 0]]);
+  for (const [name, { text, members, seeded }] of data) {
+    counts.set('keys', counts.get('keys')! + Number(text !== undefined) - Number(seeded !== undefined));
+    if ((members ?? seeded?.members) !== undefined)
+      counts.set(
+        `members in ${name.replace(/^0 /, '')}`,
+        (members?.length ?? 0) - (seeded?.members?.length ?? 0),
+      );
+  }
   for (const { table, countDelta } of rowChanges)
     counts.set(`new rows in ${table}`, (counts.get(`new rows in ${table}`) ?? 0) + countDelta);
   return counts;
