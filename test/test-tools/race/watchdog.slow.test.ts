@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { Redis } from 'ioredis';
 import { afterEach, beforeAll, describe, expect, it, type TestContext, vi } from 'vitest';
-import { type ExploreOptions, explore } from '../../../src/race.ts';
+import { type ExploreOptions, explore, NoVerdict } from '../../../src/race.ts';
 import { Budget, OutOfTime } from '../../../src/test-tools/race/run/budget.ts';
 import { DefaultCheck } from '../../../src/test-tools/race/search/default-check.ts';
 import { hasPostgres } from '../../support/race/postgres.ts';
@@ -173,7 +173,8 @@ it.each<readonly [string, (redis: Redis, user: string) => Promise<unknown>, RegE
   const test = { clients, sharesMemory: false };
   let limit = Number.POSITIVE_INFINITY;
   runOutOfTimeWhen(({ scheduleCount }) => scheduleCount >= limit);
-  const { tried } = await explore(test);
+  // Serial calls collide on names from the clock, so that search ends without a verdict.
+  const { tried } = await explore(test).catch((error) => (error instanceof NoVerdict ? error : Promise.reject(error)));
   // An `f` stands for an unconfirmed failure, and a `u` for a difference that has left no verdict.
   let endings = '';
   for (limit = 1; limit < Math.min(tried, 40); limit++) {

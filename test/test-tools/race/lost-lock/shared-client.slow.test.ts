@@ -1,7 +1,8 @@
 /** An application has one Redlock, which outlives schedules and tests. Neither its state nor a fence's is the application's. */
+import { once } from 'node:events';
 import { PGlite } from '@electric-sql/pglite';
 import { Redis } from 'ioredis';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Engine } from '../../../../src/index.ts';
 import { explore } from '../../../../src/race.ts';
 import { Redlock, redisFence, transactionFence } from '../../../../src/redlock.ts';
@@ -34,6 +35,18 @@ it.each([1, 2])(
     expect(await explorePruning(() => redis.hdel('holds', 'A2'))).toMatchObject({ isComplete: true });
   },
 );
+
+it("doesn't let the standbys of past schedules campaign again when the client closes", async () => {
+  const { redis, locks } = createApplication();
+  const onError = vi.fn();
+  const elect = () => locks.elect('pruner', () => redis.del('holds'), { onError });
+  const clients = [() => redis.hset('holds', 'A1', 'bob')];
+  await explore({ background: [elect, elect], clients, finally: () => redis.ping(), sharesMemory: false });
+  redis.disconnect();
+  await once(redis, 'end');
+  await expect(locks.acquire('other', { waitMs: 100 })).rejects.toThrow(/closed/);
+  expect(onError).not.toHaveBeenCalled();
+});
 
 it('runs the job of `runOnce` in every schedule', async () => {
   const { redis, locks } = createApplication();

@@ -149,14 +149,15 @@ it('reports two orders that are named after the clock with the times that tell t
   expect(new Set(message.match(/(?<=SET order:)\d+/g)).size).toBe(2);
 });
 
-it("doesn't blame callers whose names only collide because a lost lock takes no time", async () => {
+it("doesn't blame a lost lock for names that serial calls collide on too", async () => {
   const order = (user: string) =>
     locked(async (redis) => {
       const key = `order:${Date.now()}`;
       await redis.hset(key, 'buyer', user);
       await redis.hset(key, 'payer', user);
     });
-  expect(await messageOf(explore({ clients: [order('ada'), order('bob')], ...LOST_LOCK }))).toBe('no race');
+  expect(await messageOf(explore({ clients: [order('ada'), order('bob')], ...LOST_LOCK }))).toMatch(
+/^Can't judge: the number of keys is 1 if the calls run in the same millisecond/);
 });
 
 it('names the lost update in its report, not the token beside it', async () => {
@@ -252,11 +253,6 @@ describe.runIf(hasPostgres)('in SQL', () => {
       () => query('UPDATE plans SET until = $1', [new Date(Date.now() + Math.random() * 3_600_000)]),
       {},
     ],
-    [
-      "keeps growing, because `setup` doesn't reset it",
-      () => query("UPDATE plans SET until = until + interval '30 days'"),
-      { setup: () => query('UPDATE plans SET paid = 0') },
-    ],
   ])('passes a date that %s', async (_, stamp, options) => {
     const call = async () => {
       const paid = await query('UPDATE plans SET paid = paid + 1 RETURNING paid');
@@ -265,6 +261,13 @@ describe.runIf(hasPostgres)('in SQL', () => {
     };
     const test = { setup, clients: [call, call], ...NO_FAULT, ...options };
     expect(await messageOf(explore(test))).toBe('no race');
+  });
+
+  it("has no verdict on a date that keeps growing, because `setup` doesn't reset it", async () => {
+    await setup();
+    const renew = () => query("UPDATE plans SET paid = paid + 1, until = until + interval '30 days' RETURNING paid");
+    const test = { setup: () => query('UPDATE plans SET paid = 0'), clients: [renew, renew], ...NO_FAULT };
+    expect(await messageOf(explore(test))).toMatch(/^Can't judge: .* `setup` doesn't reset plans.until/);
   });
 
   it("passes wherever the database's day changes during the search", async () => {
