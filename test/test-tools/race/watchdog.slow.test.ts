@@ -174,7 +174,9 @@ it.each<readonly [string, (redis: Redis, user: string) => Promise<unknown>, RegE
   let limit = Number.POSITIVE_INFINITY;
   runOutOfTimeWhen(({ scheduleCount }) => scheduleCount >= limit);
   // Serial calls collide on names from the clock, so that search ends without a verdict.
-  const { tried } = await explore(test).catch((error) => (error instanceof NoVerdict ? error : Promise.reject(error)));
+  const { tried } = await explore(test).catch((error) =>
+    error instanceof NoVerdict ? error : Promise.reject(error),
+  );
   // An `f` stands for an unconfirmed failure, and a `u` for a difference that has left no verdict.
   let endings = '';
   for (limit = 1; limit < Math.min(tried, 40); limit++) {

@@ -157,7 +157,8 @@ it("doesn't blame a lost lock for names that serial calls collide on too", async
       await redis.hset(key, 'payer', user);
     });
   expect(await messageOf(explore({ clients: [order('ada'), order('bob')], ...LOST_LOCK }))).toMatch(
-/^Can't judge: the number of keys is 1 if the calls run in the same millisecond/);
+    /^Can't judge: the number of keys is 1 if the calls run in the same millisecond/,
+  );
 });
 
 it('names the lost update in its report, not the token beside it', async () => {
@@ -246,26 +247,26 @@ describe.runIf(hasPostgres)('in SQL', () => {
     expect(await messageOf(explore({ ...test(true), schedule }))).toMatch(/^Race condition: until/);
   });
 
-  it.each<readonly [string, () => Promise<unknown>, Partial<ExploreOptions>]>([
-    ['has jitter from SQL', () => query("UPDATE plans SET until = now() + random() * interval '1 hour'"), {}],
+  it.each<readonly [string, () => Promise<unknown>]>([
+    ['has jitter from SQL', () => query("UPDATE plans SET until = now() + random() * interval '1 hour'")],
     [
       'has jitter from JavaScript',
       () => query('UPDATE plans SET until = $1', [new Date(Date.now() + Math.random() * 3_600_000)]),
-      {},
     ],
-  ])('passes a date that %s', async (_, stamp, options) => {
+  ])('passes a date that %s', async (_, stamp) => {
     const call = async () => {
       const paid = await query('UPDATE plans SET paid = paid + 1 RETURNING paid');
       await stamp();
       return paid;
     };
-    const test = { setup, clients: [call, call], ...NO_FAULT, ...options };
+    const test = { setup, clients: [call, call], ...NO_FAULT };
     expect(await messageOf(explore(test))).toBe('no race');
   });
 
   it("has no verdict on a date that keeps growing, because `setup` doesn't reset it", async () => {
     await setup();
-    const renew = () => query("UPDATE plans SET paid = paid + 1, until = until + interval '30 days' RETURNING paid");
+    const renew = () =>
+      query("UPDATE plans SET paid = paid + 1, until = until + interval '30 days' RETURNING paid");
     const test = { setup: () => query('UPDATE plans SET paid = 0'), clients: [renew, renew], ...NO_FAULT };
     expect(await messageOf(explore(test))).toMatch(/^Can't judge: .* `setup` doesn't reset plans.until/);
   });
