@@ -7,6 +7,9 @@ import { type ByteString, bytes } from '../../../base/bytes.ts';
 import type { ExpandedScript, LineOrigin } from './expanded-script.ts';
 
 const INCLUDE_PATTERN = /^--+[ \t]*@include[ \t]+(["'])(.+?)\1[; \t\r]*$/;
+/** A bare CR also ends a line in Lua, so it must not hide a directive. The CR of CRLF or LFCR stays in the text. */
+const LINE_END = /\n|(?<!\n)\r(?!\r?\n)/;
+
 /** Each level takes stack space. */
 const MAX_INCLUDE_DEPTH = 100;
 
@@ -55,7 +58,7 @@ function* expand(file: string): FileReadGenerator<ExpandedScript> {
   const includeErrors: string[] = [];
   const known = new Set([toForwardSlashes(normalize(file))]);
   function* add(path: string, text: string, depth: number): FileReadGenerator<void> {
-    for (const [i, line] of text.split('\n').entries()) {
+    for (const [i, line] of text.split(LINE_END).entries()) {
       lines.push(line);
       origins.push({ file: path, line: i + 1 });
       const part = parseIncludeLine(path, line);
@@ -85,7 +88,7 @@ export function parseIncludeLine(file: string, line: string): string | undefined
 /** The files that a source includes directly. */
 export function listIncludedFiles(file: string, text: string): readonly string[] {
   return text.includes('@include')
-    ? text.split('\n').flatMap((line) => parseIncludeLine(file, line) ?? [])
+    ? text.split(LINE_END).flatMap((line) => parseIncludeLine(file, line) ?? [])
     : [];
 }
 

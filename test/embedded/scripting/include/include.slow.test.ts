@@ -23,6 +23,7 @@ end
 --- @include "parts/limit"
 redis.register_function('free', function(keys, args) return limit - args[1] end)
 `,
+  'bare-cr.lua': '-- A comment.\r--- @include "parts/limit"\rreturn limit\r',
   'left.lua': '--- @include "none"\nreturn 5',
   'broken.lua': '--- @include "parts/size"\nreturn (',
 };
@@ -46,6 +47,10 @@ it.concurrent('eval runs a script with includes, and maps an error to its file a
     expect.stringContaining('user_script:5: attempt to perform arithmetic'),
   ]);
   expect(stderr).toBe(`user_script:5 is ${at('parts/size.lua')}:3\n`);
+});
+
+it.concurrent('eval expands the includes of a file whose lines end with a bare CR', async () => {
+  expect(await tidelock.run(['eval', at('bare-cr.lua')])).toEqual({ code: 0, stdout: '10\n', stderr: '' });
 });
 
 it.concurrent.each(['eval', 'debug'])("%s doesn't run a script whose include is missing", async (command) => {

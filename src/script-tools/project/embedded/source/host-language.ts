@@ -104,7 +104,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
  * Returns a file's language from its extension. Returns undefined for JavaScript, TypeScript and unknown extensions.
  */
 export function languageOf(path: string): string | undefined {
-  const extension = path.slice(path.lastIndexOf('.') + 1);
+  const extension = path.slice(path.lastIndexOf('.') + 1).toLowerCase();
   return Object.keys(LANGUAGES).find((name) => LANGUAGES[name]?.extensions.includes(extension));
 }
 

@@ -11,7 +11,7 @@ export interface ScriptSelector {
 }
 
 /** Whether a file is JavaScript or TypeScript, judged by its extension. */
-export const isJavaScriptFile = (path: string): boolean => /\.[cm]?[jt]sx?$/.test(path);
+export const isJavaScriptFile = (path: string): boolean => /\.[cm]?[jt]sx?$/i.test(path);
 
 /** Whether a file is application source code, judging by its extension. */
 export function isSourceFile(file: string): boolean {
