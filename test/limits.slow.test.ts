@@ -122,5 +122,6 @@ it('a lock takes the longest names and a long prefix, and transfers them in a ti
   const ticket = await (await locks.acquire(names)).transfer();
   expect(ticket.length).toBeLessThan(1.34 * (prefix + names).length + 2000);
   await expect(locks.adopt(ticket.repeat(30))).rejects.toThrow('damaged');
-  expect((await locks.adopt(ticket)).resources).toHaveLength(256);
+  await using adopted = await locks.adopt(ticket);
+  expect(adopted.resources).toHaveLength(256);
 });

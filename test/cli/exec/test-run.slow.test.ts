@@ -54,6 +54,13 @@ describe.concurrent.each(['exec', ...sampleCases(['fuzz', 'coverage', 'profile',
       );
     });
 
+    it("doesn't suggest --port if the tests fail on a script that ran on tidelock", async () => {
+      const body = `await new Redis(env.REDIS_URL).eval("return redis.call('GET')", 0).catch(() => console.log(6 * 7)); process.exit(1)`;
+      const { stdout, stderr } = await run([command, ...node(body)], await freePort());
+      expect(stdout).toContain('42');
+      expect(stderr).not.toContain('nothing listens');
+    });
+
     it("doesn't suggest --port if it was given", async () => {
       const { stdout, stderr } = await run(
         [command, '--port', '0', ...node('console.log(6 * 7); process.exit(1)')],

@@ -56,7 +56,8 @@ export async function runDebugged(
   const sessions = new CallSessions({ queue, frontEnd, script, root: cwd });
   const signals = AbortSignal.any([sessionEnd.signal, ...(signal === undefined ? [] : [signal])]);
   const all = { ...queue.environment, ...environment };
-  const ended = runTests(command, all, { ...options, cwd, signal: signals });
+  const hasConnected = () => sessions.hasDebuggedCall || sessions.skippedScripts.size > 0;
+  const ended = runTests(command, all, { ...options, cwd, hasConnected, signal: signals });
   const closed = ended.finally(() => queue.close());
   const over = closed.catch(() => undefined); // `await closed` below rethrows the error.
   try {
