@@ -110,3 +110,10 @@ it.each([
   await createLocks().close(argument as never);
   expect(warnings).toEqual([]);
 });
+
+it.each([['\ud800'], [['a', 'b\udc00']]])(
+  'refuses the name %j, which Redis would take for another',
+  async (name) => {
+    await expect(createLocks().acquire(name)).rejects.toThrow('half a character');
+  },
+);
