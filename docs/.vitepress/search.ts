@@ -115,7 +115,7 @@ export const searchOptions = {
   // Guides and recipes rank above the reference, and both rank above the pages for contributors.
   boostDocument: (id: string) => {
     if (/^\/(CHANGELOG|CONTRIBUTING|docs\/upgrading)\./.test(id)) return 0.3;
-    if (!id.startsWith('/docs/') || /^\/docs\/(reference\/lab|locks\/lock-internals)\./.test(id)) return 0.5;
+    if (!id.startsWith('/docs/') || id.startsWith('/docs/reference/lab.')) return 0.5;
     return id.startsWith('/docs/reference/') ? 0.7 : 1;
   },
 } satisfies SearchOptions;

@@ -1,5 +1,5 @@
 /** Writes every generated file. Run `npm run docs`, also after a merge conflict in one of them. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { renderCommandsPage } from './commands-page.ts';
 import { renderLintRules } from './lint-rules.ts';
 import { renderLintSchema } from './lint-schema.ts';
@@ -13,7 +13,8 @@ function write(path: string, text: string): void {
 }
 
 write('docs/embedded/commands.md', renderCommandsPage());
-write('docs/locks/lock-setups.md', renderLockSetups());
+const deployments = 'docs/reference/lock-deployments.md';
+write(deployments, renderLockSetups(readFileSync(new URL(`../../${deployments}`, import.meta.url), 'utf8')));
 write('docs/reference/lock-permissions.md', renderLockPermissions());
 write('docs/reference/lint-rules.md', await renderLintRules());
 write('lint.schema.json', renderLintSchema());

@@ -1,4 +1,4 @@
-/** Renders the option tables of one page, so that options which several types or commands share are described once. */
+/** Renders option tables, so that options which several types or commands share are described once. */
 import { table } from './markdown.ts';
 
 /** The cells of a table row. The first is the option's name, and the last is its description. */
@@ -10,8 +10,9 @@ const MIN_LINKED_CHARACTERS = 200;
 
 const descriptionOf = (row: Row): string => row.at(-1) ?? '';
 
-/** A property is the same row in a type where it is optional. */
-const keyOf = ([name = '', ...cells]: Row): string => JSON.stringify([name.replace('?', ''), ...cells]);
+/** A property is the same row in a type where it is optional, and on a page whose links to it need a file name. */
+const keyOf = ([name = '', ...cells]: Row): string =>
+  JSON.stringify([name.replace('?', ''), ...cells]).replace(/\]\([\w-]+\.md#/g, '](#');
 
 /** Required options stay in every table, and so do rows that have no description to link to. */
 const isLinkable = (row: Row): boolean => descriptionOf(row) !== '' && !row.includes('Required');
@@ -21,7 +22,14 @@ const isWorthLinking = (rows: readonly Row[]): boolean =>
 
 export class OptionTables {
   /** The rows that have been printed, by the Markdown link to their section. */
-  readonly #printed = new Map<string, ReadonlySet<string>>();
+  #printed = new Map<string, ReadonlySet<string>>();
+
+  /** Ends a page. Later pages link to its tables by this file name. */
+  endPage(file: string): void {
+    this.#printed = new Map(
+      [...this.#printed].map(([link, keys]) => [link.replace('](#', `](${file}#`), keys]),
+    );
+  }
 
   /**
    * Returns a table, followed by a sentence for each earlier section that has already described some of its rows.

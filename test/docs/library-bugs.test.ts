@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { DEFECTS } from '../support/lab/defect.ts';
 import { readProjectFile } from '../support/project-files.ts';
 
-const rows = [...readProjectFile('docs/locks/lock-library-bugs.md').matchAll(/^\| (\w*) \|.*\((\d.*)$/gm)];
+const rows = [...readProjectFile('docs/articles/lock-library-bugs.md').matchAll(/^\| (\w*) \|.*\((\d.*)$/gm)];
 const runsById = new Map(
   rows.map(([row, id]) => [id, row.match(/\d+(?= to \d+ runs\)| runs?\))/g)?.map(Number)]),
 );

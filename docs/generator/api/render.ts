@@ -69,6 +69,7 @@ export async function renderApiPages(): Promise<ReadonlyMap<string, string>> {
     const anchors = anchorsOf([page.title, ...sections.map(({ heading }) => heading)]).slice(1);
     return { page, sections, anchors };
   });
+  const tables = new OptionTables();
   const pages = outlines.map((own) => {
     const findLink = (target: DeclarationReflection): string | undefined => {
       for (const { page, sections, anchors } of [own, ...outlines]) {
@@ -77,13 +78,13 @@ export async function renderApiPages(): Promise<ReadonlyMap<string, string>> {
       }
       return undefined;
     };
-    const tables = new OptionTables();
     const blocks = own.sections.flatMap(({ level, heading, declaration, sharedMethods = [], text }) => [
       `${'#'.repeat(level)} ${heading}`,
       ...(text ?? (declaration === undefined ? [] : describe(declaration, findLink, tables))),
       linksToMethods(sharedMethods, findLink),
     ]);
     const { file, title, introduction } = own.page;
+    tables.endPage(file);
     const notice = generatedNotice('the doc comments in src/');
     return [file, joinBlocks([notice, `# ${title}`, introduction, ...blocks])] as const;
   });

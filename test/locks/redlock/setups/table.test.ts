@@ -17,8 +17,9 @@ it(`the sampled lock setups cover every pair of option values and every unsuppor
   expect(chosen.map(refusalOf)).toEqual(expect.arrayContaining(REFUSED.map(({ error }) => error)));
 });
 
-it('docs/locks/lock-setups.md is up to date', () => {
-  expect(readProjectFile('docs/locks/lock-setups.md'), 'run: npm run docs').toBe(renderLockSetups());
+it("the manual's tables of exceptions are up to date", () => {
+  const page = readProjectFile('docs/reference/lock-deployments.md');
+  expect(page, 'run: npm run docs').toBe(renderLockSetups(page));
 });
 
 it('lua/locks/README.md lists every lock script', () => {

@@ -1,6 +1,6 @@
 /**
  * The supported combinations of API, deployment, option and event, with what the locks promise in each. The tests on real
- * servers (run.ts) and docs/locks/lock-setups.md are both generated from this file.
+ * servers (run.ts) and docs/reference/lock-deployments.md are both generated from this file.
  */
 import type { RedlockOptions } from '../../../../src/redlock.ts';
 
