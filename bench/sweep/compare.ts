@@ -17,6 +17,8 @@ export interface Comparison {
 }
 
 const ROUNDS = 3;
+/** Slow work needs no repeating: the warm-up and the rounds each stop once tidelock has used this much. */
+const MAX_PHASE_MICROS = 700_000;
 const TARGET_RATIO = 3;
 const MAX_ERROR_LENGTH = 1000;
 
@@ -24,9 +26,10 @@ const MAX_ERROR_LENGTH = 1000;
 export async function* compare({ label, ours, peer, peerName, warmUps }: Comparison): AsyncGenerator<Row> {
   const [ourMicros, peerMicros]: [number[], number[]] = [[], []];
   try {
-    for (let run = 0; run < warmUps; run++) await ours();
-    for (let round = 0; round < ROUNDS; round++) {
+    for (let run = 0, used = 0; run < warmUps && used < MAX_PHASE_MICROS; run++) used += await ours();
+    for (let round = 0, used = 0; round < ROUNDS && used < MAX_PHASE_MICROS; round++) {
       ourMicros.push(await ours());
+      used += ourMicros[round]!;
       peerMicros.push(await peer());
     }
   } catch (error) {

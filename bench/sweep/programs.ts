@@ -19,6 +19,7 @@ interface Program {
 }
 
 const SCALES = [1, 10];
+const MAX_PEER_NAME_LENGTH = 30;
 /** The baseline where no other tool does the job. */
 const NODE = 'node -e 0';
 const TESTS = 'REDIS_URL=$REDIS node test.mjs';
@@ -46,7 +47,7 @@ const SUBCOMMANDS: readonly Program[] = [
     ours: `${name} -- node test.mjs`,
     peer: TESTS,
   })),
-  { ours: 'fuzz -- node test.mjs', peer: TESTS },
+  { ours: 'fuzz -- node test.mjs $SCALE', peer: `${TESTS} $SCALE` },
   { ours: 'lock report --url $REDIS -- true', peer: `flock package.json ${NODE}`, isFixed: true },
   { ours: 'locks --url $REDIS', peer: `${NODE}; redis-cli -u $REDIS --scan --pattern 'lock:*'` },
   { ours: 'pause-locks 1ms --url $REDIS', peer: NODE, isFixed: true },
@@ -97,7 +98,7 @@ export async function* sweepPrograms(isSelected: Filter): AsyncGenerator<Row> {
       if ((isFixed && scale > 1) || !isSelected(label)) continue;
       const context = { project: (project ??= await createProject(scale)), scale, ready };
       const measures = { ours: () => measureShell(ours, context), peer: () => measureShell(peer, context) };
-      const peerName = peer === IDLE_NODE ? NODE : shorten(peer);
+      const peerName = peer === IDLE_NODE ? NODE : shorten(peer).slice(0, MAX_PEER_NAME_LENGTH);
       yield* compare({ label, peerName, ...measures, warmUps: scale === 1 ? 2 : 1 });
     }
     project?.redis.stop();

@@ -30,7 +30,7 @@ return reserved
 const TEST = `import { readdirSync, readFileSync } from 'node:fs';
 import { Redis } from 'ioredis';
 const redis = new Redis(process.env.REDIS_URL);
-for (const file of readdirSync('lua'))
+for (const file of readdirSync('lua').slice(0, process.argv[2]))
   for (let seats = 1; seats <= 5; seats++) await redis.eval(readFileSync('lua/' + file, 'utf8'), 1, file, seats);
 redis.disconnect();
 `;
