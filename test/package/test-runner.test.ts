@@ -38,7 +38,7 @@ describe('user tests that import the package', () => {
   });
 });
 
-it("the lab prints under Jest what it didn't check for a lock in a hash", async () => {
+it("the lab prints under Jest what it didn't check for a lock whose key it can't match", async () => {
   const file = write(
     'lab-hash.test.js',
     `const { lockSafetySuite } = require('tidelock/lab');
@@ -49,7 +49,7 @@ it("the lab prints under Jest what it didn't check for a lock in a hash", async 
         readLock: () => undefined,
         startOn: ({ clients: [redis], world }) => ({
           async acquire({ resource, ttlMs }) {
-            const held = [resource, world.randomName(8)];
+            const held = [resource.toUpperCase(), world.randomName(8)];
             return (await redis.eval(ACQUIRE, 1, ...held, ttlMs)) && held;
           },
           release: (held) => redis.eval("redis.call('HDEL', KEYS[1], ARGV[1])", 1, ...held),
@@ -57,7 +57,7 @@ it("the lab prints under Jest what it didn't check for a lock in a hash", async 
       };
       const options = { seeds: 2, seconds: 600, space: { instances: [1] } };
       lockSafetySuite({ ...adapter, name: 'unseen' }, options);
-      lockSafetySuite({ ...adapter, name: 'seen', readEntry: (resource, { name }) => ({ resource, holder: name }) }, options);`,
+      lockSafetySuite({ ...adapter, name: 'seen', readEntry: (key, { name }) => ({ resource: key.toLowerCase(), holder: name }) }, options);`,
   );
   const output = await run(APP, process.execPath, tool('jest/bin/jest.js'), '--ci', file);
   expect(output).toContain('Checked for seen: exclusion, deadline,');

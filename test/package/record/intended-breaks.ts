@@ -59,6 +59,9 @@ export const INTENDED_BREAKS: readonly string[] = [
   'tidelock/node-redlock value Redlock new().settings.db can now be "client"',
   'tidelock/lab value tidelockAdapter (1).without.scripts.touch-backup is now required',
 
+  // The advisory level of lint rules.
+  'tidelock/lint value RULES .lost-error.isAdvisory is gone',
+
   // Internal members.
   'tidelock value ClusterNode new().local is gone',
   'tidelock value SentinelNode new().monitor is gone',
