@@ -1,6 +1,5 @@
 /** A gap is something that a search couldn't check. Its kind decides whether the test fails (see report/no-verdict.ts). */
 
-/** @internal */
 export const UNCHECKED_PARTS = [
   'other I/O',
   'one database connection',
@@ -28,7 +27,6 @@ export type NoVerdictCause =
   | 'unreached code'
   | 'unsupported setup';
 
-/** @internal */
 export interface Gap {
   /** A `search limit` only says how far the search got, so it never fails a test. */
   readonly kind: NoVerdictCause | 'search limit';
@@ -38,7 +36,6 @@ export interface Gap {
   readonly remedy: string;
 }
 
-/** @internal */
 export function describeGap({ problem, remedy }: Gap): string {
   return `${problem}. ${remedy}`;
 }
