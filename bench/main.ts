@@ -22,6 +22,7 @@ const BENCHMARKS = [
   'lock/single',
   'lock/contention',
   'lock/permits',
+  'lock/refusal',
   'lock/saturation',
   'lock/burst',
   'lock/minority',

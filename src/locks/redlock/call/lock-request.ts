@@ -21,8 +21,6 @@ import { mutexQueueOf } from '../wait/queue-entry.ts';
 export interface LockRequest extends CallerParams {
   /** The context of the call, in which the lock's listeners and background work run. */
   readonly asyncContext: AsyncContext;
-  /** Whether a taken lock is not an error, as for `tryAcquire`. */
-  readonly isTry?: boolean;
   /** Set for a call that has waited in a burst: when it was made, on the monotonic clock. */
   readonly calledAtMs?: number;
   /** Set for a caller that adopts a transferred lock. */
