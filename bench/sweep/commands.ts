@@ -1,6 +1,7 @@
 /** Measures each server's CPU time for pipelined Redis commands over TCP. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Command, Redis } from 'ioredis';
 import {
   isInstalled,
@@ -18,6 +19,7 @@ const SIZES = [10_000, 100_000];
 /** A batch repeats its row about as often as the peer manages in this time. */
 const BATCH_MICROS = 10_000;
 const TRIAL_MICROS = 500;
+const SETTLE_MS = 1000;
 const WARM_UPS = 10;
 const MAX_LABEL_LENGTH = 70;
 const END_MARK = 'the-end-of-the-batch';
@@ -41,6 +43,8 @@ async function* sweepSuite(suite: CommandSuite, lines: readonly string[], size: 
   const seed = suite.seed(size);
   await sendChecked(ours, [...seed, ...(suite.seedOurs?.(size) ?? [])]);
   await sendChecked(peer, seed);
+  // Otherwise the first rows would pay for collecting the seeding's garbage.
+  await sleep(SETTLE_MS);
   for (const line of lines) {
     const [ourLine = '', peerLine = ourLine] = line.split(' | ');
     const [ourBatch, peerBatch] = [await prepare(ours, ourLine, size), await prepare(peer, peerLine, size)];
