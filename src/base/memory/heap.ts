@@ -101,20 +101,11 @@ const GC_COOLDOWN_RATIO = 3;
  */
 const MIN_GARBAGE_FRACTION = 1 / 16;
 
-/** `allocateBuffer` collects the young generation each time that it has allocated this much in large buffers. */
-const MAX_YOUNG_BUFFER_BYTES = 8 * 2 ** 20;
-/** Smaller buffers come with enough other garbage that V8 collects the young generation by itself. */
-const MIN_LARGE_BUFFER_BYTES = 32 * 1024;
-
-type GcFunction = (options?: { readonly type: 'minor' }) => void;
-
 /** Makes V8 collect garbage, but not so often that it slows the process down. */
 class ThrottledGarbageCollector {
   readonly #world = new RealWorld();
   /** V8's function `gc`; null when it is not available. */
-  #gc: GcFunction | null | undefined;
-  /** The size of the large buffers that were allocated since `collectYoung` last collected. */
-  #youngBufferBytes = 0;
+  #gc: (() => void) | null | undefined;
   #nextGcAtMs = 0;
   #usedBytesAfterGc = 0;
   /** Bytes that callers have reported as garbage since the last collection. */
@@ -134,30 +125,9 @@ class ThrottledGarbageCollector {
     this.releasedBytes = 0;
     return true;
   }
-
-  /** Counts a buffer that is about to be allocated, and collects the young generation if it is due. */
-  collectYoung(bufferBytes: number): void {
-    this.#youngBufferBytes += bufferBytes;
-    if (this.#youngBufferBytes < MAX_YOUNG_BUFFER_BYTES) return;
-    this.#youngBufferBytes = 0;
-    if (this.#gc === undefined) this.#gc = findGcFunction();
-    this.#gc?.({ type: 'minor' });
-  }
 }
 
 const collector = new ThrottledGarbageCollector();
-
-/**
- * Allocates an uninitialised buffer with memory of its own. Use it for buffers that may be large and short-lived.
- *
- * They take almost no room on the heap, so they never cause a collection of the young generation, which would free them
- * in under a millisecond. Instead, V8 marks the whole heap after every 64 MB, and a large GET would cost more the more
- * keys there are. So this function collects the young generation first.
- */
-export function allocateBuffer(size: number): Buffer<ArrayBuffer> {
-  if (size >= MIN_LARGE_BUFFER_BYTES) collector.collectYoung(size);
-  return Buffer.allocUnsafeSlow(size);
-}
 
 /** Forces a full garbage collection, which takes up to a second per GB. */
 export function collectGarbage(): void {
@@ -189,12 +159,12 @@ export function collectReleasedBytes(bytes: number): void {
 }
 
 /** Obtains V8's `gc` function, which only exists in contexts created while the --expose-gc flag is set. */
-function findGcFunction(): GcFunction | null {
+function findGcFunction(): (() => void) | null {
   try {
     v8.setFlagsFromString('--expose-gc');
     const collect: unknown = vm.runInNewContext('gc');
     v8.setFlagsFromString('--no-expose-gc');
-    return typeof collect === 'function' ? (collect as GcFunction) : null;
+    return typeof collect === 'function' ? () => void collect() : null;
   } catch {
     return null;
   }

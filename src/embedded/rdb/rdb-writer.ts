@@ -4,7 +4,6 @@
  */
 
 import type { ByteString } from '../../base/bytes.ts';
-import { allocateBuffer } from '../../base/memory/heap.ts';
 import { writeLatin1 } from '../../base/memory/latin1.ts';
 import { parseInt64 } from '../../base/number/number.ts';
 import { LzfCompressor } from './lzf.ts';
@@ -198,7 +197,7 @@ export class RdbWriter {
 
   #reserve(count: number): void {
     if (this.#length + count <= this.#bytes.length) return;
-    const grown = allocateBuffer(Math.max(this.#bytes.length * 2, this.#length + count));
+    const grown = Buffer.allocUnsafeSlow(Math.max(this.#bytes.length * 2, this.#length + count));
     grown.set(this.view());
     this.#bytes = grown;
   }

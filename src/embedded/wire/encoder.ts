@@ -5,7 +5,6 @@
  */
 
 import { type ByteString, bytes } from '../../base/bytes.ts';
-import { allocateBuffer } from '../../base/memory/heap.ts';
 import { formatG } from '../../base/number/number.ts';
 import { formatShortest } from '../../base/number/shortest-double.ts';
 import {
@@ -297,7 +296,7 @@ export class ReplyWriter {
   #grow(needed: number): void {
     if (needed > MAX_CAPACITY) throw new RangeError('the reply is larger than 2 GB');
     const doubled = Math.min(this.#buffer.length * 2, MAX_CAPACITY);
-    const grown = allocateBuffer(Math.max(needed, doubled, INITIAL_CAPACITY));
+    const grown = Buffer.allocUnsafeSlow(Math.max(needed, doubled, INITIAL_CAPACITY));
     grown.set(this.view());
     this.#buffer = grown;
   }

@@ -2,7 +2,6 @@
  * GrowingBuffer: accumulates incoming chunks in one buffer that doubles when full. It never allocates for bytes that a
  * client has announced but not sent, and it frees a large buffer when cleared.
  */
-import { allocateBuffer } from '../../base/memory/heap.ts';
 
 const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 const INITIAL_CAPACITY = 64;
@@ -36,7 +35,7 @@ export class GrowingBuffer {
 
   #grow(length: number, max: number): void {
     const doubled = Math.max(this.bytes.length * 2, INITIAL_CAPACITY);
-    const grown = allocateBuffer(Math.max(length, Math.min(doubled, max)));
+    const grown = Buffer.allocUnsafeSlow(Math.max(length, Math.min(doubled, max)));
     grown.set(this.bytes.subarray(0, this.length));
     this.bytes = grown;
   }

@@ -2,7 +2,6 @@
 
 import { EMPTY } from '../../../base/bytes.ts';
 import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
-import { allocateBuffer } from '../../../base/memory/heap.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { arg } from '../../core/command/command.ts';
@@ -123,7 +122,7 @@ function paddedWords(source: StringValue, length: number): Int32Array {
 function combineAll(sources: readonly StringValue[], length: number, combine: Combine | undefined): Buffer {
   const size = Math.ceil(length / WORD_BYTES) * WORD_BYTES;
   // Avoid the Buffer pool, so that the result is word-aligned and `wordsOf` returns a view instead of a copy.
-  const result = allocateBuffer(size);
+  const result = Buffer.allocUnsafeSlow(size);
   const first = sources[0] ?? EMPTY;
   if (typeof first === 'object') result.set(first.view());
   else result.latin1Write(textOf(first), 0, size);

@@ -12,7 +12,6 @@ import { type ByteString, bytes, EMPTY, MAX_STRING_BYTES, toBuffer } from '../..
 import { isRangeError } from '../../../base/error.ts';
 import { OUT_OF_MEMORY } from '../../../base/error-reply.ts';
 import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
-import { allocateBuffer } from '../../../base/memory/heap.ts';
 import { MAX_WITH_BYTE_LENGTH, readLatin1, withByte } from '../../../base/memory/latin1.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { ObjectValue } from './value.ts';
@@ -181,7 +180,7 @@ function capacityFor(length: number): number {
 function allocate(size: number): Buffer {
   if (!processMemoryBudget.tryReserve(size)) throw OUT_OF_MEMORY;
   try {
-    return allocateBuffer(size);
+    return Buffer.allocUnsafeSlow(size);
   } catch (error) {
     throw isRangeError(error) ? OUT_OF_MEMORY : error;
   }
