@@ -112,16 +112,16 @@ it('engine.eval returns a reply of 1,024 levels, but not one of 1,025', () => {
   expect(() => evaluate(1025)).toThrow('nested more than 1024 levels');
 });
 
-it('a lock takes the longest names and a long prefix, and transfers them in a ticket', async () => {
+it('a lock takes the longest names and prefix, and transfers them in a ticket', async () => {
   await using engine = new Engine();
-  const prefix = 'p'.repeat(10_000);
+  const prefix = 'p'.repeat(1024);
+  expect(() => new Redlock([engine], { prefix: `${prefix}p` })).toThrow('at most 1024');
   await using locks = new Redlock([engine], { prefix });
-  const names = Array.from({ length: 256 }, (_, i) => `${i}`.padEnd(1024, 'x'));
+  const names = Array.from({ length: 256 }, (_, i) => `${i}`.padEnd(1024, '\x01'));
   await expect(locks.acquire([...names, 'one more'])).rejects.toThrow('256');
   await expect(locks.acquire(`${names[0]}x`)).rejects.toThrow(/1,?024/);
   const ticket = await (await locks.acquire(names)).transfer();
-  expect(ticket.length).toBeLessThan(1.34 * (prefix + names).length + 2000);
-  await expect(locks.adopt(ticket.repeat(30))).rejects.toThrow('damaged');
+  await expect(locks.adopt(ticket.repeat(30))).rejects.toThrow('at most 3000000');
   await using adopted = await locks.adopt(ticket);
   expect(adopted.resources).toHaveLength(256);
 });

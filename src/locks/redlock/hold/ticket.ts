@@ -6,6 +6,8 @@ import { createHash } from 'node:crypto';
 
 const TICKET_VERSION = 'tidelock1';
 const CHECKSUM_LENGTH = 8;
+/** The longest names make a ticket of 2.1 million characters, if JSON has to escape every one of theirs. */
+const MAX_TICKET_LENGTH = 3_000_000;
 
 export interface TransferTicket {
   readonly prefix: string;
@@ -25,6 +27,8 @@ export function formatTicket(ticket: TransferTicket): string {
 
 /** @throws TypeError if the string isn't an intact ticket, or the ticket is for a different prefix */
 export function parseTicket(text: string, prefix: string): TransferTicket {
+  if (typeof text === 'string' && text.length > MAX_TICKET_LENGTH)
+    throw new TypeError(`a ticket has at most ${MAX_TICKET_LENGTH} characters, got ${text.length}`);
   const [version, body = '', checksum, ...rest] = typeof text === 'string' ? text.split('.') : [];
   if (version !== TICKET_VERSION)
     throw new TypeError('adopt() needs the string that lock.transfer() returned');
