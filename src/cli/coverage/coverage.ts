@@ -101,7 +101,7 @@ export async function runWithCoverage(command: readonly string[], options: Cover
   ))
     console.error(stale);
   if (unmatchedScripts.length > 0) console.error(describeUnmatched(unmatchedScripts));
-  const failures = listMissedThresholds(files, options);
+  const failures = listMissedThresholds(files, project(), options);
   for (const failure of failures) console.error(failure);
   if (failures.length > 0) process.exitCode ||= 1;
 }
@@ -143,15 +143,23 @@ function readReport(file: string | undefined): IstanbulReport {
 }
 
 /** Returns a message for each threshold that the coverage doesn't reach. */
-function listMissedThresholds(files: readonly FileCoverage[], options: CoverageOptions): readonly string[] {
+function listMissedThresholds(
+  files: readonly FileCoverage[],
+  { unreadLuaFiles: [unread] }: Project,
+  options: CoverageOptions,
+): readonly string[] {
   const lines = options.lines ?? (options.checkCoverage === true ? DEFAULT_LINES_THRESHOLD : undefined);
   const wanted: readonly (readonly [Metric, number | undefined])[] = [
     ['lines', lines],
     ['functions', options.functions],
     ['branches', options.branches],
   ];
-  if (files.length === 0 && wanted.some(([, percent]) => percent !== undefined))
-    return ['Cannot check the coverage thresholds, because no scripts were found.'];
+  if (wanted.every(([, percent]) => percent === undefined)) return [];
+  if (unread !== undefined)
+    return [
+      `Cannot check the coverage thresholds, because ${unread} couldn't be read. Fix it, or pass it to --exclude.`,
+    ];
+  if (files.length === 0) return ['Cannot check the coverage thresholds, because no scripts were found.'];
   const groups =
     options.perFile === true
       ? files.map((file) => ({ name: file.path, of: [file] }))

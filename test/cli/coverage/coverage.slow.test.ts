@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
@@ -40,6 +40,20 @@ it('reports the coverage of the scripts that a command runs', async () => {
   expect(readFileSync(join(directory, 'out/lcov.info'), 'utf8')).toContain(
     'SF:lua/run.lua\nFNF:0\nFNH:0\nDA:1,1\nDA:2,0',
   );
+});
+
+it("fails a threshold if a Lua file can't be read", async () => {
+  const root = createTemporaryDirectory();
+  writeFileSync(join(root, 'run.lua'), 'return 1');
+  // Permissions don't stop root, but Node reads no file above 2 GiB. This one is sparse.
+  writeFileSync(join(root, 'huge.lua'), '');
+  truncateSync(join(root, 'huge.lua'), 2 ** 31);
+  const script = [process.execPath, tidelock.path, 'eval', join(root, 'run.lua')];
+  const cover = ['coverage', '--root', root, '--reporter', 'text', '--lines', '100'];
+  expect(await tidelock.run([...cover, '--', ...script])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("because huge.lua couldn't be read"),
+  });
 });
 
 it('exits with code 1 if a coverage threshold is set but no script is found', async () => {
