@@ -2,7 +2,6 @@
  * Writes the primitive encodings of the RDB format. As in Redis, a string is stored as an integer if it spells one,
  * compressed if that saves space, and raw otherwise.
  */
-
 import type { ByteString } from '../../base/bytes.ts';
 import { writeLatin1 } from '../../base/memory/latin1.ts';
 import { parseInt64 } from '../../base/number/number.ts';

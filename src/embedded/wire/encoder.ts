@@ -3,7 +3,6 @@
  * is a hot path, so bytes are stored one at a time. Concatenating strings or creating small Buffers is several times
  * slower: a short bulk string takes about 25 ns this way, and 150 ns through an intermediate string.
  */
-
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { formatG } from '../../base/number/number.ts';
 import { formatShortest } from '../../base/number/shortest-double.ts';

@@ -1,5 +1,4 @@
 /** BITOP: combines string values bit by bit, and stores the result. */
-
 import { EMPTY } from '../../../base/bytes.ts';
 import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';

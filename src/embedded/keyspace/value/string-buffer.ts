@@ -7,7 +7,6 @@
  * bytes, a string uses half the memory of a Buffer and is faster to access and create, although setting a byte takes
  * 0.2 µs longer.
  */
-
 import { type ByteString, bytes, EMPTY, MAX_STRING_BYTES, toBuffer } from '../../../base/bytes.ts';
 import { isRangeError } from '../../../base/error.ts';
 import { OUT_OF_MEMORY } from '../../../base/error-reply.ts';
