@@ -1,11 +1,12 @@
 /** BITOP: combines string values bit by bit, and stores the result. */
-import { EMPTY } from '../../../base/bytes.ts';
+import { type ByteString, EMPTY } from '../../../base/bytes.ts';
 import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { arg } from '../../core/command/command.ts';
 import { keyAt, keyRange } from '../../core/command/key-spec.ts';
 import { command } from '../../core/run/handler.ts';
+import type { Database } from '../../keyspace/database.ts';
 import { lookUpStringForRead, type StringValue, stringLength, textOf } from '../../keyspace/value/string.ts';
 import { StringBuffer } from '../../keyspace/value/string-buffer.ts';
 import { forEachChunk } from './chunk.ts';
@@ -76,29 +77,53 @@ export const bitop = command(
     }
     const target = argv[2];
     if (length > 0) {
-      ctx.db.replace(target, StringBuffer.fromBuffer(computeBitop(operation, sources, length), length));
+      const result = reuseBuffer(ctx.db, target, { sources, length }) ?? allocateWords(length);
+      computeBitop(operation, sources, result);
+      ctx.db.replace(target, StringBuffer.fromBuffer(result, length));
       ctx.recordWrite('$', 'set', target);
     } else if (ctx.db.delete(target)) ctx.recordWrite('g', 'del', target);
     return length;
   },
 );
 
-function computeBitop(operation: Operation, sources: readonly StringValue[], length: number): Buffer {
-  if (operation === 'NOT') return combineAll(sources, length, undefined);
-  if (operation === 'AND' || operation === 'OR' || operation === 'XOR')
-    return combineAll(sources, length, OPERATIONS[operation]);
-  if (operation === 'ONE') return bitsSetInExactlyOne(sources, length);
-  const result = combineAll(sources.slice(1), length, OPERATIONS.OR);
-  const words = wordsOf(result, 0, result.length);
-  const first = paddedWords(sources[0] ?? EMPTY, length);
-  const combine = FIRST_VS_UNION_OPERATIONS[operation];
-  for (let i = 0; i < words.length; i++) words[i] = combine(first[i]!, words[i]!);
-  return result;
+const paddedLength = (length: number): number => Math.ceil(length / WORD_BYTES) * WORD_BYTES;
+
+/** Avoids the Buffer pool, so that the result is word-aligned and `wordsOf` returns a view instead of a copy. */
+const allocateWords = (length: number): Buffer => Buffer.allocUnsafeSlow(paddedLength(length));
+
+/**
+ * Returns the memory of the value that the result replaces, if it fits exactly. V8 marks the whole heap after every
+ * 64 MB of new buffers, which costs more than the operation itself.
+ */
+function reuseBuffer(
+  db: Database,
+  target: ByteString,
+  { sources, length }: { readonly sources: readonly StringValue[]; readonly length: number },
+): Buffer | undefined {
+  const old = db.peekWithoutDeleting(target);
+  if (!(old instanceof StringBuffer) || old.length !== length || sources.includes(old)) return undefined;
+  db.beforeValueChange(target);
+  const { buffer, byteOffset } = old.view();
+  return byteOffset === 0 && buffer.byteLength === paddedLength(length) ? Buffer.from(buffer) : undefined;
+}
+
+/** Allocates before it writes, so that running out of memory leaves a reused buffer unchanged. */
+function computeBitop(operation: Operation, sources: readonly StringValue[], result: Buffer): void {
+  if (operation === 'NOT') combineAll(result, sources, undefined);
+  else if (operation === 'AND' || operation === 'OR' || operation === 'XOR')
+    combineAll(result, sources, OPERATIONS[operation]);
+  else if (operation === 'ONE') result.set(bitsSetInExactlyOne(sources, result.length));
+  else {
+    const first = paddedWords(sources[0] ?? EMPTY, result.length);
+    const words = wordsOf(combineAll(result, sources.slice(1), OPERATIONS.OR), 0, result.length);
+    const combine = FIRST_VS_UNION_OPERATIONS[operation];
+    for (let i = 0; i < words.length; i++) words[i] = combine(first[i]!, words[i]!);
+  }
 }
 
 /** Computes the bits that are set in exactly one source. */
 function bitsSetInExactlyOne(sources: readonly StringValue[], length: number): Buffer {
-  const result = combineAll([], length, OPERATIONS.OR);
+  const result = combineAll(allocateWords(length), [], OPERATIONS.OR);
   const once = wordsOf(result, 0, result.length);
   const seen = new Int32Array(once.length);
   for (const source of sources)
@@ -110,18 +135,13 @@ function bitsSetInExactlyOne(sources: readonly StringValue[], length: number): B
 }
 
 function paddedWords(source: StringValue, length: number): Int32Array {
-  const padded = combineAll([source], length, OPERATIONS.OR);
+  const padded = combineAll(allocateWords(length), [source], OPERATIONS.OR);
   return wordsOf(padded, 0, padded.length);
 }
 
-/**
- * Combines all sources, or inverts the single source if `combine` is undefined. The result is padded to a whole number
- * of words.
- */
-function combineAll(sources: readonly StringValue[], length: number, combine: Combine | undefined): Buffer {
-  const size = Math.ceil(length / WORD_BYTES) * WORD_BYTES;
-  // Avoid the Buffer pool, so that the result is word-aligned and `wordsOf` returns a view instead of a copy.
-  const result = Buffer.allocUnsafeSlow(size);
+/** Fills `result`, a whole number of words, with all sources combined, or with one inverted if `combine` is undefined. */
+function combineAll(result: Buffer, sources: readonly StringValue[], combine: Combine | undefined): Buffer {
+  const size = result.length;
   const first = sources[0] ?? EMPTY;
   if (typeof first === 'object') result.set(first.view());
   else result.latin1Write(textOf(first), 0, size);
@@ -148,8 +168,7 @@ function combineWith(result: Buffer, source: StringValue, combine: Combine): voi
     combine(wordsOf(result, at + whole, WORD_BYTES), wordsOf(last, 0, WORD_BYTES));
     return false;
   });
-  const end = Math.ceil(length / WORD_BYTES) * WORD_BYTES;
-  if (combine === OPERATIONS.AND) result.fill(0, end);
+  if (combine === OPERATIONS.AND) result.fill(0, paddedLength(length));
 }
 
 /** Returns part of a buffer as 32-bit words: a view if it is aligned, otherwise a copy. */
