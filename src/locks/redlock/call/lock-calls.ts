@@ -71,6 +71,7 @@ export class LockCalls {
   #admit(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
     const { throttle, cancellations, settings } = this.context;
     this.#shutdown.assertAdmitted(request.resources);
+    // Only the race explorer observes calls. It starts them itself, at a step of its schedule.
     if (request.asyncContext.observedCall?.defer(this, request, resolve)) return;
     this.renewIdIfIdle();
     if (!throttle.isFull) {
@@ -79,16 +80,15 @@ export class LockCalls {
     }
     const { waitMs, awaitsSlowReplies, waitsOutGrace, signal } = request.options;
     const cancellation = cancellations.forSignal(signal, request.resources);
-    // Only a `waitMs` that the user has chosen limits this wait.
-    const isLimited = !awaitsSlowReplies && !waitsOutGrace;
-    const delayed = isLimited ? { ...request, calledAtMs: settings.world.monotonicMs() } : request;
+    const hasChosenWaitMs = !awaitsSlowReplies && !waitsOutGrace;
+    const delayed = hasChosenWaitMs ? { ...request, calledAtMs: settings.world.monotonicMs() } : request;
     const start = () => {
       cancellation.throwIfCancelled();
       this.#start(delayed, resolve);
     };
     this.#work.addAcquisition();
     throttle
-      .whenEntered(cancellation, isLimited ? waitMs : undefined)
+      .whenEntered(cancellation, hasChosenWaitMs ? waitMs : undefined)
       .then(start)
       .catch((error: unknown) => resolve(Promise.reject(error)))
       .then(() => {
@@ -159,18 +159,18 @@ export class LockCalls {
     const { renew } = this.context.settings;
     const { held } = lock;
     if (options.reentrant === true && !lock.isNested) this.reentrantLocks.add(lock, options);
-    const link = this.#work.addCallback(held);
-    // A lock that was acquired with `renew` already renews itself.
-    const isRenewed = (options.renew ?? renew) && !lock.isNested;
-    const stopRenewal = isRenewed ? undefined : startRenewal(held);
+    const running = this.#work.addCallback(held);
+    const renewsItself = (options.renew ?? renew) && !lock.isNested;
+    const stopRenewal = renewsItself ? undefined : startRenewal(held);
     let outcome: { readonly result: T } | { readonly error: unknown };
     try {
       // This rejects with LockLost unless the lock is still within its deadline when the callback has finished.
-      outcome = { result: await runWhileHeld(lock, () => (link.value.result = callback(lock))) };
+      outcome = { result: await runWhileHeld(lock, () => (running.value.result = callback(lock))) };
     } catch (error) {
       outcome = { error };
     }
     stopRenewal?.();
+    // A TTL above the grace period only protects the lock while Redis keeps confirming it, so the release must find it.
     const isUnconfirmed = held.state === 'held' && held.trustedMs < 1;
     let release: Release | undefined;
     try {
@@ -178,22 +178,22 @@ export class LockCalls {
       // Work may still be running under an abandoned lock, even after its callback: a nested `using` stops waiting for its own.
       if (held.state !== 'abandoned') release = await (lock.isNested ? lock : held).release();
     } finally {
-      this.#work.removeCallback(link);
+      this.#work.removeCallback(running);
     }
-    // The race explorer conceals a loss through `wasHeld`.
-    const takeover =
+    // A lock can be lost within its deadline, as in a failover. The race explorer conceals that through `wasHeld`.
+    const lossAtRelease =
       release?.wasHeld === false
         ? (held.takeover ?? (isUnconfirmed ? held.lossRecord?.loss : undefined))
         : undefined;
     if ('error' in outcome) {
-      if (takeover !== undefined) addCause(outcome.error, takeover);
+      if (lossAtRelease !== undefined) addCause(outcome.error, lossAtRelease);
       throw outcome.error;
     }
-    if (takeover !== undefined) throw takeover;
+    if (lossAtRelease !== undefined) throw lossAtRelease;
     return outcome.result;
   }
 
-  /** A simulation isn't restored from a snapshot, and its replays depend on each random number. */
+  /** Keeps the copies of a process's memory snapshot from sharing lock values. A simulation must draw no extra random number. */
   renewIdIfIdle(): void {
     const { settings, values } = this.context;
     const isIdle = this.#work.lockCount === 0 && this.#work.acquisitionCount === 0;

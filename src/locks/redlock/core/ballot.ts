@@ -1,6 +1,7 @@
 /**
  * Counts the votes of one round against the clock. A won Ballot is the only source of a lease: deadline.ts accepts
- * nothing else.
+ * nothing else. It takes a quorum of grants, which is at least a majority. Any two quorums share a server, and that server
+ * stores one value for a name, so two clients can't both win.
  *
  * The reducer in round.ts defines the result. In most rounds a quorum grants the same fencing token, which `EqualGrants` counts
  * faster: with 64 locks at once, using only the reducer took 5 to 9% more CPU time. A ballot has one of the two at a time.
@@ -57,7 +58,6 @@ export interface BallotParams {
   readonly instancesToAsk: readonly number[];
 }
 
-/** Returns the allowance for clock drift that is subtracted from a TTL. */
 export function driftAllowanceMs({ safeguards, settings }: BallotRules, ttlMs: number): number {
   return safeguards.drift ? driftMs(ttlMs, settings.clockRateBound) : 0;
 }
@@ -122,7 +122,6 @@ export class Ballot {
     return this.#params.request.claim;
   }
 
-  /** The lease that the caller gets if the round is won. */
   get lease(): Lease {
     return this.#lease;
   }
@@ -159,7 +158,6 @@ export class Ballot {
     return this.#tally;
   }
 
-  /** Counts an instance's answer to the round's request. */
   countVote(instance: number, vote: Vote): readonly RoundEffect[] {
     const tally = this.#tally;
     if (tally instanceof EqualGrants && vote.kind === 'granted' && tally.accepts(instance, vote.token)) {

@@ -2,6 +2,9 @@
  * Answers "may this caller believe that it holds the lock?". Everything that a holder sees, such as `isHeld`,
  * `remainingMs` and its signal, comes from here. Only a won Ballot starts or extends a Deadline, and other code can
  * only end it.
+ *
+ * A lease lasts for its TTL less an allowance for clock drift, from before the first request was sent. Each server starts
+ * the same TTL later, so the holder stops trusting its lock before any server lets it expire.
  */
 import type { World } from '../../../base/world.ts';
 import type { Claim } from '../message/request.ts';
