@@ -232,8 +232,14 @@ describe('the drop-in', () => {
     { retryDelayOnFailover: 100, wait: 1, max: 10, auto: true, start: 0, labels: [] },
     { db: 2, tidelockPrefix: 'app:', allowShardingProxy: false },
     { db: '0' },
+    { maxHoldMs: undefined, clockRateBound: null },
   ])('accepts %j, in the constructor and again in a call', async (settings) => {
     expect(await lockWith(settings, settings)).toBe('ran');
+  });
+
+  // They come from `isUrgent && { retryCount: 0 }`, or from the index in `locks.map(redlock.release, redlock)`.
+  it.each([false, 0, 1, ''])('takes %j for no settings, as redlock does', async (settings) => {
+    expect(await lockWith(settings as never, settings as never)).toBe('ran');
   });
 
   it('obeys the settings of acquire after a string', async () => {
