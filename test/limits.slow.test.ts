@@ -88,6 +88,11 @@ describe.skipIf(process.platform === 'win32')('under a cap on memory and time', 
     ['lint .', () => ({ 'a.js': 'f();'.repeat(2e6), 'UPPER.LUA': createLua(0.001) }), '1 file: 0 errors'],
     ['eval a.lua k , v', () => ({ 'a.lua': `${createLua(2.5)} return 7` }), '7'],
     ['eval 0.lua', () => chainIncludes(100), '7'],
+    [
+      'eval a.lua',
+      () => ({ 'a.lua': "return tostring(tonumber(string.rep('f', 2e6), 16))" }),
+      '1.844674407371e+19',
+    ],
     ['eval a.lua', () => ({ 'a.lua': `${nestTables(1000)} return #cjson.encode(t)` }), '2000'],
   ])('%s accepts large input below the limit (%#)', async (command, createFiles, output) => {
     expect(await runCapped(command, createFiles())).toEqual({

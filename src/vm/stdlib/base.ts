@@ -134,6 +134,8 @@ function parseDigits(text: string, base: number): number | undefined {
   return value;
 }
 
+const MAX_UINT64 = 0xffffffffffffffffn;
+
 /** Parses an integer in `base`, allowing surrounding whitespace, as C's `strtoul` does. */
 function parseInBase(text: string, base: number): LuaValue {
   const match = /^[ \t\n\v\f\r]*([+-]?)(0[xX](?=[0-9a-fA-F]))?([0-9a-zA-Z]+)[ \t\n\v\f\r]*(?:\0|$)/.exec(
@@ -145,9 +147,10 @@ function parseInBase(text: string, base: number): LuaValue {
   for (const digit of digits) {
     const number = Number.parseInt(digit, 36);
     if (number >= base) return undefined;
-    value = value * BigInt(base) + BigInt(number);
+    // A value that went on growing would make each further digit slower.
+    if (value <= MAX_UINT64) value = value * BigInt(base) + BigInt(number);
   }
-  const clipped = value > 0xffffffffffffffffn ? 0xffffffffffffffffn : value;
+  const clipped = value > MAX_UINT64 ? MAX_UINT64 : value;
   return Number(match[1] === '-' ? BigInt.asUintN(64, -clipped) : clipped);
 }
 
