@@ -66,6 +66,9 @@ export function nodeRedisTransport(given: object, hooks: Hooks = {}): Transport 
   if (isCluster(client))
     return {
       ...transport,
+      findDecodingOption: () =>
+        transport.findDecodingOption?.() ??
+        findMappingOption(optionsOf(client)?.defaults?.commandOptions?.typeMapping),
       connectionFor: ([key]) => findNodeConnection(client, key, hooks) ?? ownConnection(),
     };
   if (lendsClients(client) && !hidesItsClient(client)) return withBorrowing(transport, client, hooks);
