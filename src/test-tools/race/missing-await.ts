@@ -5,22 +5,15 @@
  */
 import { realSetImmediate } from '../../base/event-loop.ts';
 import { warn } from '../../base/input/warning.ts';
+import { JEST_HANDLERS_KEY, runAfterVitestFile } from '../intercept/base/file-end.ts';
 import { listPossibleTests, type RunnerTest, readRunnerGlobals } from './environment.ts';
 
 const ADVICE = 'Write `await explore(…)`, or return its promise';
 const TEST_ENDED = `A test ended while explore() was still running. ${ADVICE}.`;
 const FILE_ENDED = `The test file ended while explore() was still running. ${ADVICE}, unless its test has timed out.`;
 const PROCESS_ENDED = `The process exited while explore() was still running, so nothing was checked. ${ADVICE}.`;
-/** Jest 30 awaits the functions in this list at each event. */
-const JEST_HANDLERS_KEY = Symbol.for('EVENT_HANDLERS');
 
 type JestHandler = (event: { readonly name: string; readonly test?: RunnerTest }, state: unknown) => unknown;
-
-/** The exports of `vitest`. `TestRunner` is new in 4.1. */
-interface VitestApi {
-  afterAll(hook: () => Promise<void>, timeoutMs: number): void;
-  readonly TestRunner?: { getSuiteHooks?(suite: RunnerTest): { readonly afterAll: unknown[] } | undefined };
-}
 
 /** The searches that are running or queued, each with the tests that may have started it. */
 const testsBySearch = new Map<Promise<unknown>, readonly RunnerTest[]>();
@@ -100,13 +93,6 @@ function waitForUnhandledRejections(): Promise<void> {
 /** A test that has timed out didn't forget anything, and has failed anyway. */
 async function waitInVitest(test: RunnerTest): Promise<void> {
   if (hasPassed(test)) await waitFor(listAbandonedSearches(test));
-}
-
-/** `afterAll` only works while Vitest collects the tests, which is before the file has a result. */
-function runAfterVitestFile(file: RunnerTest, hook: () => Promise<void>): void {
-  const vitest: VitestApi | undefined = Reflect.get(globalThis, '__vitest_index__');
-  if (file.result === undefined) vitest?.afterAll(hook, 0);
-  else vitest?.TestRunner?.getSuiteHooks?.(file)?.afterAll.unshift(hook);
 }
 
 /** Jest 29 doesn't expose its handlers, so it can't be made to wait. */
