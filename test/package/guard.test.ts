@@ -1,5 +1,5 @@
 /** In Jest and Vitest, the guard covers what the redirection misses, and leaves alone the projects that opt out. */
-import { afterAll, afterEach, expect, it } from 'vitest';
+import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/index.ts';
 import { run, tool, writeProject } from './run.ts';
 
@@ -77,4 +77,57 @@ it('jest.isolateModules loads another copy of ioredis, which is redirected too',
   });
   expect(await run(root, process.execPath, tool('jest/bin/jest.js'))).toMatch(/Tests: +1 passed/);
   expect(real.call('DBSIZE')).toBe(0);
+});
+
+describe.each([
+  [
+    'Jest',
+    ['jest/bin/jest.js', '--maxWorkers=2', '--no-cache'],
+    "jest.mock('ioredis', () => require('tidelock/ioredis')); require('ioredis');",
+  ],
+  ['Vitest', ['vitest/vitest.mjs', 'run'], "require('tidelock/ioredis');"],
+])('%s with only a module mock', (title, [program = '', ...args], mock) => {
+  const files = {
+    'jest.config.cjs': "module.exports = { transform: {}, globalSetup: './global.cjs' };",
+    'vitest.config.mjs': "export default { test: { globals: true, globalSetup: 'global.cjs' } };",
+    'global.cjs': `module.exports = async () => {
+      const server = await new (require('tidelock').Engine)().listen();
+      server.unref();
+      process.env.OWN_PORT = server.port;
+    };`,
+  };
+  const start = (name: string, tests: Record<string, string>) =>
+    run(writeProject(`${name} ${title}`, { ...files, ...tests }), process.execPath, tool(program), ...args);
+
+  it.runIf(process.platform === 'linux')(
+    "lets other clients reach globalSetup's server, but no older one",
+    async () => {
+      const test = `${mock}
+      const send = (port) => new Promise((done) => {
+        const socket = require('net').connect(port, '127.0.0.1').on('error', () => done(false));
+        socket.on('data', () => done(true)).end('*3\\r\\n$3\\r\\nSET\\r\\n$1\\r\\nk\\r\\n$1\\r\\nv\\r\\n');
+      });
+      test('sends', async () => expect([await send(${port}), await send(+process.env.OWN_PORT)]).toEqual([false, true]));`;
+      await start('mock', { 'a.test.js': test, 'b.test.js': test });
+      expect(real.call('DBSIZE')).toBe(0);
+    },
+  );
+
+  it('fails a test file whose fault has missed, although it never calls reset()', async () => {
+    const test = (fault: string) => `const { Redis, servers } = require('tidelock/ioredis');
+      test('passes', async () => {
+        const redis = new Redis(6380);
+        await redis.ping();
+        await servers.${fault};
+        redis.disconnect();
+      });`;
+    const output = await start('missed fault', {
+      'address.test.js': test("kill('localhost:6381')"),
+      'reply.test.js': test("loseReply('localhost:6380', { command: 'INCR' })"),
+      'hit.test.js': test("kill('localhost:6380')"),
+    }).then(() => 'passed', String);
+    expect(output).toContain('at localhost:6381 affected no client');
+    expect(output).toContain('matched no command');
+    expect(output).toMatch(/2 failed\W+1 passed/);
+  });
 });

@@ -69,6 +69,10 @@ describe.concurrent('a command that runs tests', () => {
     ['a process with --permission', () => node(send('FLUSHALL'), PERMISSION)],
     ['a child with --permission', () => node(spawnChild(send('FLUSHALL'), PERMISSION))],
     [
+      'a child with its own environment, of a process with --permission',
+      () => node(spawnChild(send('FLUSHALL')), PERMISSION, '--allow-child-process'),
+    ],
+    [
       'a worker thread with its own environment',
       () =>
         node(

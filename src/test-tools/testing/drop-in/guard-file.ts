@@ -1,5 +1,6 @@
 /** A module mock only replaces one package, so the test file that uses it is guarded for as long as it runs. */
 import { currentRealm, haveTestsEnded } from '../../intercept/base/test-realm.ts';
+import { servers } from '../global-servers.ts';
 import { GUARD_FILE } from '../guard/children.ts';
 import { guardTestFile } from '../guard/guard.ts';
 import { resolveTidelockFile } from '../runner-config.ts';
@@ -10,7 +11,11 @@ export function guardMockingFile(): void {
   const findVitestFile = (): unknown => Reflect.get(realm.global, '__vitest_worker__')?.filepath;
   const file = findVitestFile();
   guardTestFile(
-    { environment: process.env, findFile: () => resolveTidelockFile(GUARD_FILE) },
+    {
+      environment: process.env,
+      findFile: () => resolveTidelockFile(GUARD_FILE),
+      listOwnServers: () => servers.listListeningAddresses(),
+    },
     () => !haveTestsEnded(realm) && findVitestFile() === file,
   );
 }

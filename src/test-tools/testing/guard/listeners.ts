@@ -21,11 +21,15 @@ const NO_PEER_PATTERN = /^\*\.\*$|:[0*]$/;
 const NETSTAT_TIMEOUT_MS = 10_000;
 const NETSTAT_MAX_BYTES = 2 ** 26;
 
-/** Returns undefined if the operating system doesn't tell. */
-export function listListeners(): readonly string[] | undefined {
+/**
+ * Returns undefined if the operating system doesn't tell.
+ * @param exceptInodes the sockets to leave out, on Linux
+ */
+export function listListeners(exceptInodes: readonly string[] = []): readonly string[] | undefined {
   const read = (name: string) => tryOrUndefined(() => readFileSync(`/proc/net/${name}`, 'utf8'));
   const tcp = process.platform === 'linux' ? read('tcp') : undefined;
-  if (tcp !== undefined) return parseProcTables(`${tcp}${read('tcp6') ?? ''}`, read('unix') ?? '');
+  if (tcp !== undefined)
+    return parseProcTables(`${tcp}${read('tcp6') ?? ''}`, read('unix') ?? '', exceptInodes);
   const table = tryOrUndefined(() =>
     loadBuiltIn('child_process').execFileSync('netstat', ['-an'], {
       encoding: 'utf8',
@@ -38,15 +42,15 @@ export function listListeners(): readonly string[] | undefined {
   return parseNetstat(table ?? '');
 }
 
-function parseProcTables(tcp: string, unix: string): readonly string[] {
+function parseProcTables(tcp: string, unix: string, exceptInodes: readonly string[]): readonly string[] {
   const ports = splitTable(tcp)
-    .filter((row) => row[3] === TCP_LISTEN_STATE)
+    .filter((row) => row[3] === TCP_LISTEN_STATE && !exceptInodes.includes(row[9] ?? ''))
     .map((row) => {
       const port = Number.parseInt(row[1]!.slice(-4), 16);
       return port < FIRST_EPHEMERAL_PORT ? `${port}` : `${port}-${row[9]}`;
     });
   const paths = splitTable(unix)
-    .filter((row) => row[3] === UNIX_ACCEPT_FLAGS)
+    .filter((row) => row[3] === UNIX_ACCEPT_FLAGS && !exceptInodes.includes(row[6] ?? ''))
     .map((row) => row.slice(7).join(' '))
     // Redis can't listen on an abstract socket.
     .filter((path) => path !== '' && !path.startsWith('@'));

@@ -27,9 +27,12 @@ const OLDER_FLAG = '--conditions=tidelock-older.';
 const ALLOWED_FLAG = '--conditions=tidelock-allowed.';
 const ANY_PORT = ':*';
 
-/** Returns the rule for a new run. If the servers can't be listed, it assumes that one has Redis's default port. */
-export function createRule(): GuardRule {
-  return { older: listListeners() ?? [`${DEFAULT_PORT}`], allowed: [] };
+/**
+ * Returns the rule for a new run. If the servers can't be listed, it assumes that one has Redis's default port.
+ * @param ownInodes the sockets that the run has already opened
+ */
+export function createRule(ownInodes?: readonly string[]): GuardRule {
+  return { older: listListeners(ownInodes) ?? [`${DEFAULT_PORT}`], allowed: [] };
 }
 
 /** Returns the rule of the run that a process belongs to. A test runner passes it to its workers in `TIDELOCK_GUARD`. */

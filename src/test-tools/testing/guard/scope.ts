@@ -13,6 +13,8 @@ export interface Scope {
   readonly environment: NodeJS.ProcessEnv;
   /** Returns the path of `guard.cjs`, which child processes load. */
   findFile(): string;
+  /** Returns the addresses of servers that tidelock may have started for the tests before the guard was loaded. */
+  listOwnServers?(): readonly string[];
   /** @param argument an object that the calling code has created, which reveals its realm */
   coversSocket(argument: unknown): boolean;
   /** @param forkedFile the module that the child runs, if it is started with `fork` */
@@ -23,6 +25,9 @@ export const scopes = oncePerProcess('guard scopes', () => new Map<ScopeKind, Sc
 
 /** Returns a scope's rule, with every server that the user has named for the calling code. */
 export function resolveRule({ rule }: Scope, argument: unknown): GuardRule {
-  const named = [...scopes.values()].flatMap(({ environment }) => readPassthrough(environment));
+  const named = [...scopes.values()].flatMap((each) => [
+    ...readPassthrough(each.environment),
+    ...(each.listOwnServers?.() ?? []),
+  ]);
   return allow(rule, [...named, ...(findRegistration(argument)?.listPassthrough?.() ?? [])]);
 }
