@@ -160,13 +160,13 @@ describe('a lock that is acquired with renew: true', () => {
   });
 
   it('is renewed no more often in using than without the option', async () => {
-    const countExtensions = async (renew: boolean) => {
+    const countExtensions = async (options: { renew?: true }) => {
       const { trueClock, pod } = serviceFixture();
       const locks = pod();
-      void locks.using('job', { ttlMs: 1_000, renew }, () => new Promise(() => {}));
+      void locks.using('job', { ttlMs: 1_000, ...options }, () => new Promise(() => {}));
       await advanceTime(trueClock, 3_000, 50);
       return locks.counters.extensions;
     };
-    expect([await countExtensions(true), await countExtensions(false)]).toEqual([6, 6]);
+    expect([await countExtensions({ renew: true }), await countExtensions({})]).toEqual([6, 6]);
   });
 });

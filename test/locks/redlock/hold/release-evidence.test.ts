@@ -280,7 +280,7 @@ it.each([['DEL', 'lock:{a}'], ['FLUSHALL']] as [string, ...string[]][])(
 describe('a healthy holder is not told', () => {
   /** Runs a callback while another client waits, so that a release hands the lock over. */
   async function holdBesideWaiter({ clock, pod }: Service, locks: Redlock, work: (lock: Lock) => unknown) {
-    const call = locks.using('a', { renew: false }, async (lock) => {
+    const call = locks.using('a', async (lock) => {
       void pod().acquire('a', { waitMs: 60_000 });
       await clock.sleep(50);
       await work(lock);

@@ -344,7 +344,7 @@ describe.each(quickOrSlow([1], [1, 3]))('on %i servers', (count) => {
     const locks = pod();
     await call(locks, HOUR, () => {});
     for (let n = 0; n < 30; n++, trueClock.advance(100))
-      await locks.runOnce(`"reminder" {${n}} \ud800\n`, { periodMs: 100 }, () => {});
+      await locks.runOnce(`"reminder" {${n}} \u{1f600}\n`, { periodMs: 100 }, () => {});
     expect(node.engine.call('KEYS', 'lock:[dr][u]*reminder*')).toHaveLength(6);
     expect(node.engine.call('ZCARD', 'lock:run:index')).toBe(4);
     expect(await call(locks, HOUR, fail)).toEqual(SKIPPED);
