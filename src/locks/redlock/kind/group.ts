@@ -38,6 +38,8 @@ export abstract class GroupKind extends ExclusiveKind {
   override async awaitRetry(): Promise<boolean> {
     if (!this.isFollower) return super.awaitRetry();
     if (this.caller.remainingWaitMs() <= 0) return false;
+    // From now on, only the leader can tell whether the outage lasts.
+    if (this.caller.describeOutage() !== undefined) this.caller.unavailableReason = 'queued';
     if (this.member?.isAdmitted) this.member.stepBack();
     this.member?.group.admitWaiting();
     return true;

@@ -229,6 +229,32 @@ describe.each(quickSample(KINDS, 1))('%s', (_kind, names, options) => {
   });
 });
 
+// A burst of readers or of a semaphore's callers asks together. After that, only the oldest caller sees Redis work again.
+it.each<[keyof typeof FAULTS, LockOptions]>([
+  ['restarted', { permits: 8 }],
+  ['restarted', { shared: true }],
+  ['dead', { permits: 8 }],
+  ['dead', { shared: true }],
+])(
+  'after Redis was %s, a whole burst with %j reports the contention that followed',
+  async (fault, options) => {
+    const { trueClock, node, pod, pause } = serviceFixture();
+    const [locks, rival] = [pod(), pod()];
+    await locks.using('warm-up', ignore);
+    for (let i = 0; i < (options.permits ?? 1); i++)
+      await rival.acquire('job', { ...options, shared: false, ttlMs: 60_000 });
+    FAULTS[fault](node);
+    void pause(500).then(() => (node.linkBehaviour = () => ({})));
+    const calls = Array.from({ length: 8 }, () =>
+      locks
+        .acquire('job', { ...options, waitMs: 15_000 })
+        .catch((error: LockUnavailable) => error.isContention),
+    );
+    await advanceUntilSettled(trueClock, Promise.all(calls), 100);
+    expect(await Promise.all(calls)).toEqual(Array(8).fill(true));
+  },
+);
+
 it('warns of each long outage, but not of contention or of a call that throws', async () => {
   const warnings = captureWarnings('TIDELOCK_OUTAGE');
   const { trueClock, node, pod } = serviceFixture();
