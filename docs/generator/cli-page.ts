@@ -4,7 +4,7 @@ import { createProgram } from '../../src/cli/program.ts';
 import { code, fence, generatedNotice, joinBlocks, sentence, slugify, table } from './markdown.ts';
 import { OptionTables } from './option-tables.ts';
 
-const INTRODUCTION = `This page lists every \`tidelock\` command with its arguments, options and examples. To see the same in a terminal, run
+const INTRODUCTION = `This page lists every \`tidelock\` command with its arguments, its options and an example. For more examples, run
 \`npx tidelock <command> --help\`. Some commands also read [environment variables](environment.md).`;
 
 export function renderCliPage(): string {
@@ -85,7 +85,7 @@ function rowOf(name: string, item: Argument | Option): readonly string[] {
 /** Whether a default is a value that you can pass, as opposed to a phrase such as "no limit". */
 const isLiteral = (text: string): boolean => /^\S+$/.test(text) && text !== 'none';
 
-/** Converts the text that `--help` prints after the options. Indented lines are examples or lists, and become code blocks. */
+/** Converts the text that `--help` prints after the options. Indented lines are examples or lists, and become code blocks. Only the first example is kept. */
 function notesOf(command: Command): readonly string[] {
   let printed = '';
   const output = { ...command.configureOutput() };
@@ -95,10 +95,10 @@ function notesOf(command: Command): readonly string[] {
   command.configureOutput(output);
   const runs = notes.match(/(?:^ +\S.*\n*)+|(?:^\S.*\n?)+/gm) ?? [];
   return runs.map((run) => {
-    if (!run.startsWith(' ')) return prose(run.trim());
+    if (!run.startsWith(' ')) return run.trim() === 'Examples:' ? '' : prose(run.trim());
     const lines = run.replace(/^ {2}/gm, '').trimEnd();
     const isPasteable = /^(tidelock|npx|#) /.test(lines) && !/\S {2,}[^\s#]/.test(lines);
-    return fence(isPasteable ? 'sh' : 'text', lines);
+    return isPasteable ? fence('sh', lines.split('\n\n')[0] ?? '') : fence('text', lines);
   });
 }
 

@@ -1,26 +1,15 @@
-/**
- * Renders docs/reference/lint-rules.md from the rule table and lint-samples.ts. The diagnostics on the page come from running the
- * linter on the samples. Run: npm run docs.
- */
-import { type Finding, lintProject, lintScript, RULES, type RuleName } from '../../src/lint.ts';
+/** Renders docs/reference/lint-rules.md from the rule table and lint-samples.ts. Run: npm run docs. */
+import { RULES, type RuleName } from '../../src/lint.ts';
 import { SAMPLES } from './lint-samples.ts';
+import { fence, joinBlocks } from './markdown.ts';
 
 const NAMES = Object.keys(RULES) as readonly RuleName[];
 
-/** Lints one of a rule's samples with that rule turned on. */
-export async function lintSample(name: RuleName, which: 'bad' | 'good'): Promise<readonly Finding[]> {
-  const { target, isJavaScript, [which]: source } = SAMPLES[name];
-  const options = { rules: { [name]: RULES[name].severity }, ...(target && { target }) };
-  if (!isJavaScript) return lintScript(source, options);
-  const { diagnostics } = await lintProject(['app.js'], { ...options, contents: { 'app.js': source } });
-  return diagnostics;
-}
-
-export async function renderLintRules(): Promise<string> {
-  const section = async (severity: string): Promise<string> => {
-    const names = NAMES.filter((name) => RULES[name].severity === severity);
-    return (await Promise.all(names.map(renderRule))).join('\n');
-  };
+export function renderLintRules(): string {
+  const section = (severity: string): string =>
+    NAMES.filter((name) => RULES[name].severity === severity)
+      .map(renderRule)
+      .join('\n');
   const rows = ['error', 'warning', 'style remark', 'off'].map((level) => {
     const links = NAMES.filter((name) => defaultOf(name) === level).map((name) => `[\`${name}\`](#${name})`);
     return `| ${level} | ${links.join(', ')} |`;
@@ -29,7 +18,7 @@ export async function renderLintRules(): Promise<string> {
 
 # Lint rules
 
-This page lists every rule of the linter, with a script that triggers it and the corrected script. To run the linter, change a rule's
+This page lists every rule of the linter, with the fix for a script that triggers it. To run the linter, change a rule's
 severity or silence one diagnostic, see [Linting scripts](../script-tools/lint.md).
 
 | Default | Rules |
@@ -40,14 +29,14 @@ ${rows.join('\n')}
 
 An error marks code that fails when it runs. The linter may report it even if your script catches the failure with \`redis.pcall\`.
 
-${await section('error')}
+${section('error')}
 ## Warnings
 
 A warning marks code that fails only on some data, or that probably doesn't do what you intended. To turn on a rule that is off by
 default, give it a severity in [\`tidelock.lint.json\`](../script-tools/lint.md#configuration). Style remarks are warnings that the
 command line only lists with \`--all\`.
 
-${await section('warning')}`;
+${section('warning')}`;
 }
 
 function defaultOf(name: RuleName): string {
@@ -55,29 +44,30 @@ function defaultOf(name: RuleName): string {
   return isOptional ? 'off' : isStyle ? 'style remark' : severity;
 }
 
-async function renderRule(name: RuleName): Promise<string> {
-  const { why, bad, good, target, isJavaScript } = SAMPLES[name];
-  const fenced = (source: string): string =>
-    `\`\`\`${isJavaScript ? 'js' : 'lua'}\n${source.replace('\uFEFF', '<BOM>')}\n\`\`\``;
-  const diagnostics = (await lintSample(name, 'bad')).map(
-    ({ line, column, severity, message, rule }) => `${line}:${column} ${severity} ${message} (${rule})`,
-  );
-  return `### ${name}
+function renderRule(name: RuleName): string {
+  const { why, bad, good, target } = SAMPLES[name];
+  const { summary, severity } = RULES[name];
+  return joinBlocks([
+    `### ${name}`,
+    `Reports ${summary}.${defaultOf(name) === severity ? '' : ` Default: **${defaultOf(name)}**.`}`,
+    why,
+    target === undefined ? '' : `With \`--target ${target}\`:`,
+    fence('diff', diff(bad.replace('\uFEFF', '<BOM>'), good)),
+  ]);
+}
 
-Reports ${RULES[name].summary}. Default: **${defaultOf(name)}**.
-
-${why}
-
-Incorrect${target === undefined ? '' : `, with \`--target ${target}\``}:
-
-${fenced(bad)}
-
-\`\`\`text
-${diagnostics.join('\n')}
-\`\`\`
-
-Correct:
-
-${fenced(good)}
-`;
+/** Marks the lines between the common start and the common end of two samples as removed and added. */
+function diff(bad: string, good: string): string {
+  const [before, after] = [bad.split('\n'), good.split('\n')];
+  const countCommon = (a: readonly string[], b: readonly string[]): number => {
+    const first = a.findIndex((line, index) => line !== b[index]);
+    return first < 0 ? a.length : first;
+  };
+  const start = before.slice(0, countCommon(before, after));
+  const [removed, added] = [before.slice(start.length), after.slice(start.length)];
+  const endLength = countCommon(removed.toReversed(), added.toReversed());
+  const end = removed.splice(removed.length - endLength);
+  added.length -= endLength;
+  const mark = (sign: string, lines: readonly string[]) => lines.map((line) => `${sign}${line}`);
+  return [...mark(' ', start), ...mark('-', removed), ...mark('+', added), ...mark(' ', end)].join('\n');
 }

@@ -228,7 +228,7 @@ await redis.eval(script, 1, key, value, 60);`,
     good: "return (redis.call('GET', KEYS[1]) or 0) + 1",
   },
   'missing-field': {
-    why: 'This is [`missing-key`](#missing-key) for `HGET` and `HMGET`. It is off by default because most scripts can rely on the fields of their own hashes. If you configure `missing-key` but not this rule, `missing-key` reports hash fields too. If a script returns early when one field is missing, and tests no other, the rest are assumed to exist.',
+    why: 'This is [`missing-key`](#missing-key) for `HGET` and `HMGET`. It is off by default because most scripts can rely on the fields of their own hashes. If a script returns early when one field is missing, and tests no other, the rest are assumed to exist.',
     bad: "return cjson.decode(redis.call('HGET', KEYS[1], 'job')).id",
     good: "local job = redis.call('HGET', KEYS[1], 'job')\nif not job then return nil end\nreturn cjson.decode(job).id",
   },

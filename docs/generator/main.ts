@@ -16,7 +16,7 @@ write('docs/embedded/commands.md', renderCommandsPage());
 const deployments = 'docs/reference/lock-deployments.md';
 write(deployments, renderLockSetups(readFileSync(new URL(`../../${deployments}`, import.meta.url), 'utf8')));
 write('docs/reference/lock-permissions.md', renderLockPermissions());
-write('docs/reference/lint-rules.md', await renderLintRules());
+write('docs/reference/lint-rules.md', renderLintRules());
 write('lint.schema.json', renderLintSchema());
 // The reference documents these types, so it comes after them.
 write('src/embedded/engine/reply-type.ts', renderReplyTypes());

@@ -46,15 +46,20 @@ export function headingOf(declaration: DeclarationReflection, owner?: Declaratio
 /** TypeDoc calls a method `[dispose]` if its key is `Symbol.dispose`. */
 export const symbolName = (name: string): string => name.replace(/^\[/, '[Symbol.');
 
+/** The parts of a page that a section's text depends on. */
+export interface SectionContext {
+  readonly findLink: FindLink;
+  readonly tables: OptionTables;
+  /** False for methods and supporting types, whose examples would repeat the guides. Editors still show them. */
+  readonly showsExamples: boolean;
+}
+
 /** Returns the blocks of a declaration's section, without its heading and its methods. */
-export function describe(
-  declaration: DeclarationReflection,
-  findLink: FindLink,
-  tables: OptionTables,
-): readonly string[] {
+export function describe(declaration: DeclarationReflection, context: SectionContext): readonly string[] {
+  const { findLink, tables, showsExamples } = context;
   const { comment, signatures = [] } = declaration;
   if (signatures.length > 0 && !declaration.kindOf(ReflectionKind.TypeAlias | ReflectionKind.Interface))
-    return describeFunction(declaration, findLink);
+    return describeFunction(declaration, findLink, showsExamples);
   const definition = definitionOf(declaration);
   // Without descriptions, a table would only repeat the definition.
   const isRepetition = definition !== '' && !propertiesOf(declaration).some(commentOf);
@@ -65,24 +70,36 @@ export function describe(
   };
   return [
     summaryOf(comment),
-    definition && fence('ts', definition),
-    ...tagsOf(comment),
+    definition === '' || describesEachValue(declaration) ? '' : fence('ts', definition),
+    ...tagsOf(comment, showsExamples),
     ...properties,
-    ...propertyExamples(declaration),
     definition && seeAlso(declaration, findNewLink),
   ];
 }
 
-/** Returns the first sentence of a minor type's description. */
-export function describeBriefly({ comment }: DeclarationReflection): readonly string[] {
-  const [paragraph = ''] = summaryOf(comment).split('\n\n');
-  const [first = oneLine(paragraph)] = FIRST_SENTENCE.exec(oneLine(paragraph)) ?? [];
-  return [first];
+/** Whether a type is a union of strings that its description lists, so that the definition would add nothing. */
+function describesEachValue({ type, comment }: DeclarationReflection): boolean {
+  const isListed = (each: SomeType): boolean =>
+    each.type === 'literal' && new RegExp(`^- \`'?${each.value}'?\``, 'm').test(summaryOf(comment));
+  return type?.type === 'union' && type.types.every(isListed);
 }
 
-export function describeFunction(declaration: DeclarationReflection, findLink: FindLink): readonly string[] {
+/** Returns the first sentence of a function's description. */
+export function describeBriefly({ signatures }: DeclarationReflection): string {
+  const [paragraph = ''] = summaryOf(signatures?.[0]?.comment).split('\n\n');
+  const [first = oneLine(paragraph)] = FIRST_SENTENCE.exec(oneLine(paragraph)) ?? [];
+  return first;
+}
+
+export function describeFunction(
+  declaration: DeclarationReflection,
+  findLink: FindLink,
+  showsExamples: boolean,
+): readonly string[] {
   const name = nameOfCall(declaration);
-  const forms = groupOverloads(declaration.signatures ?? []).map((group) => describeOverloads(name, group));
+  const forms = groupOverloads(declaration.signatures ?? []).map((group) =>
+    describeOverloads(name, group, showsExamples),
+  );
   // The usual form comes first. It is the one that is documented at the greatest length.
   const proseLength = ([, ...prose]: readonly string[]): number => prose.join('').length;
   return [
@@ -104,7 +121,11 @@ function groupOverloads(
   return [...groups.values()];
 }
 
-function describeOverloads(name: string, signatures: readonly SignatureReflection[]): readonly string[] {
+function describeOverloads(
+  name: string,
+  signatures: readonly SignatureReflection[],
+  showsExamples: boolean,
+): readonly string[] {
   const comments = signatures.map(({ comment }) => comment);
   const parameters = signatures
     .flatMap(({ parameters = [] }) => parameters)
@@ -115,7 +136,7 @@ function describeOverloads(name: string, signatures: readonly SignatureReflectio
     fence('ts', signatures.map((each) => signatureText(name, each)).join('\n')),
     ...unique(comments.map(summaryOf)),
     unique(parameters).join('\n'),
-    ...unique(comments.flatMap(tagsOf)),
+    ...unique(comments.flatMap((comment) => tagsOf(comment, showsExamples))),
   ];
 }
 
@@ -147,17 +168,6 @@ function propertiesOf(owner: DeclarationReflection): readonly DeclarationReflect
 
 const commentOf = ({ comment, getSignature, signatures }: DeclarationReflection): Comment | undefined =>
   comment ?? getSignature?.comment ?? signatures?.[0]?.comment;
-
-/** Code blocks don't fit in a table, so they follow it. An inherited property's example is shown where it is declared. */
-function propertyExamples(owner: DeclarationReflection): readonly string[] {
-  return propertiesOf(owner)
-    .filter((property) => property.parent === owner && property.inheritedFrom === undefined)
-    .flatMap((property) =>
-      tagTexts(commentOf(property), '@example').map(
-        (text) => `Example of ${code(property.name)}:\n\n${text}`,
-      ),
-    );
-}
 
 function propertyTable(
   owner: DeclarationReflection,
@@ -203,13 +213,13 @@ function seeAlso(declaration: DeclarationReflection, findLink: FindLink): string
   return links.length === 0 ? '' : `See ${links.join(', ')}.`;
 }
 
-function tagsOf(comment: Comment | undefined): readonly string[] {
+function tagsOf(comment: Comment | undefined, showsExamples: boolean): readonly string[] {
   const errors = tagTexts(comment, '@throws').map(
     (text) => `- ${sentence(oneLine(text).replace(ERROR_NAMES, '`$&`'))}`,
   );
   return [
     ...tagTexts(comment, '@returns').map((text) => `**Returns** ${text}`),
-    ...tagTexts(comment, '@example'),
+    ...(showsExamples ? tagTexts(comment, '@example') : []),
     errors.length === 0 ? '' : `**Throws**\n\n${errors.join('\n')}`,
     ...tagTexts(comment, '@see').map((text) => `See ${text}`),
   ];

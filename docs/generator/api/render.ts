@@ -34,20 +34,13 @@ interface Section {
   readonly declaration?: DeclarationReflection;
   /** Methods of earlier sections that this declaration also has, and links to. */
   readonly sharedMethods?: readonly DeclarationReflection[];
+  readonly showsExamples?: boolean;
   /** The section's text, if it replaces the declaration's full description. */
   readonly text?: readonly string[];
 }
 
 /** Fewer shared methods than this are described again, because a link would save little. */
 const MIN_LINKED_METHODS = 3;
-
-const MINOR_TYPES_HEADING: Section = {
-  level: 2,
-  heading: 'Other types',
-  text: [
-    "You will rarely need these. Your editor shows their members, from the package's type declarations.",
-  ],
-};
 
 /** The groups that follow the main declarations. A declaration is in the first group that fits. */
 const GROUPS: Readonly<Record<string, (declaration: DeclarationReflection) => boolean>> = {
@@ -78,11 +71,14 @@ export async function renderApiPages(): Promise<ReadonlyMap<string, string>> {
       }
       return undefined;
     };
-    const blocks = own.sections.flatMap(({ level, heading, declaration, sharedMethods = [], text }) => [
-      `${'#'.repeat(level)} ${heading}`,
-      ...(text ?? (declaration === undefined ? [] : describe(declaration, findLink, tables))),
-      linksToMethods(sharedMethods, findLink),
-    ]);
+    const blocks = own.sections.flatMap(
+      ({ level, heading, declaration, sharedMethods = [], showsExamples = false, text }) => [
+        `${'#'.repeat(level)} ${heading}`,
+        ...(text ??
+          (declaration === undefined ? [] : describe(declaration, { findLink, tables, showsExamples }))),
+        linksToMethods(sharedMethods, findLink),
+      ],
+    );
     const { file, title, introduction } = own.page;
     tables.endPage(file);
     const notice = generatedNotice('the doc comments in src/');
@@ -105,12 +101,12 @@ function outline(
     if (found === undefined) throw new Error(`${page.file} starts with ${name}, which doesn't exist`);
     return found;
   });
-  const minorNames: readonly string[] = page.minorTypes?.match(/\w+/g) ?? [];
+  const minorNames: readonly string[] = page.minorExports?.match(/\w+/g) ?? [];
   const others = withSupportingTypes([...main, ...exported], minorNames)
     .filter((each) => !main.includes(each))
     .filter((each) => !(isUnexported(each) && described.has(each)))
     .toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
-  const minor = findMinorTypes(page.file, minorNames, others);
+  const minor = findMinorExports(page.file, minorNames, others);
   const printedMethods = new Map<string, DeclarationReflection>();
   const mainSections = main.flatMap((each) => sectionsOf(each, 2, printedMethods));
   const groupOf = (each: DeclarationReflection) => Object.keys(GROUPS).find((name) => GROUPS[name]?.(each));
@@ -120,26 +116,31 @@ function outline(
       .flatMap((each) => sectionsOf(each, 3, printedMethods));
     return sections.length === 0 ? [] : [{ level: 2, heading }, ...sections];
   });
-  // A minor type keeps its heading, so that links to it work.
-  const minorSections = minor.map((each) => ({
-    level: 3,
-    heading: each.name,
-    declaration: each,
-    text: describeBriefly(each),
-  }));
-  return [...mainSections, ...groups, ...(minor.length === 0 ? [] : [MINOR_TYPES_HEADING, ...minorSections])];
+  return [...mainSections, ...groups, ...listMinorExports(minor.filter((each) => !isUnexported(each)))];
 }
 
-/** A type without a description stays in its group, because only its definition says what it is. */
-function findMinorTypes(
+function findMinorExports(
   file: string,
   names: readonly string[],
   declarations: readonly DeclarationReflection[],
 ): readonly DeclarationReflection[] {
   const unknown = names.filter((name) => !declarations.some((each) => each.name === name));
   if (unknown.length > 0)
-    throw new Error(`${file} has no type ${unknown.join(', ')}. Remove it from minorTypes in page.ts`);
-  return declarations.filter((each) => names.includes(each.name) && describeBriefly(each).join('') !== '');
+    throw new Error(`${file} has no ${unknown.join(', ')}. Remove it from minorExports in page.ts`);
+  return declarations.filter((each) => names.includes(each.name));
+}
+
+/** Returns the page's last section, with one sentence for each minor function and the names of the minor types. */
+function listMinorExports(minor: readonly DeclarationReflection[]): readonly Section[] {
+  if (minor.length === 0) return [];
+  const functions = minor.filter((each) => each.kindOf(ReflectionKind.Function));
+  const types = minor.filter((each) => !functions.includes(each)).map(({ name }) => code(name));
+  const text = [
+    'Your editor shows the full documentation of these exports.',
+    functions.map((each) => `- ${code(headingOf(each))}: ${describeBriefly(each)}`).join('\n'),
+    types.length === 0 ? '' : `Types: ${types.join(', ')}.`,
+  ];
+  return [{ level: 2, heading: 'Other exports', text }];
 }
 
 /** Adds the types that a reader meets in these declarations, although the entry point doesn't export them. */
@@ -166,7 +167,8 @@ function sectionsOf(
   level: number,
   printedMethods: Map<string, DeclarationReflection>,
 ): readonly Section[] {
-  const textOf = (method: DeclarationReflection) => describeFunction(method, () => undefined).join('\n');
+  const textOf = (method: DeclarationReflection) =>
+    describeFunction(method, () => undefined, false).join('\n');
   const all = methodsOf(declaration);
   const repeated = all.flatMap((method) => printedMethods.get(textOf(method)) ?? []);
   const sharedMethods = repeated.length < MIN_LINKED_METHODS ? [] : repeated;
@@ -179,7 +181,13 @@ function sectionsOf(
     heading: headingOf(method, declaration),
     declaration: method,
   }));
-  return [{ level, heading: headingOf(declaration), declaration, sharedMethods }, ...methods];
+  const isSupporting =
+    level > 2 &&
+    (isError(declaration) || !declaration.kindOf(ReflectionKind.Function | ReflectionKind.Class));
+  return [
+    { level, heading: headingOf(declaration), declaration, sharedMethods, showsExamples: !isSupporting },
+    ...methods,
+  ];
 }
 
 function linksToMethods(methods: readonly DeclarationReflection[], findLink: FindLink): string {
