@@ -54,7 +54,7 @@ const isEntryPage = ({ page }: { page: string }) => /^README|quick-start/.test(p
 const otherPages = walkthroughs.filter((each) => !isEntryPage(each));
 
 it.each([...walkthroughs.filter(isEntryPage), ...sampleCases(otherPages, 5)])(
-  'the steps in $page run and print the documented output',
+  'the steps in $page run, print the documented output and exit',
   ({ page, steps }) => {
     const directory = createProject(page);
     let output = '';
@@ -102,12 +102,20 @@ function runStep(step: Exclude<Step, { kind: 'output' }>, directory: string): st
       );
     case 'program': {
       save('sample.mjs', transformSync(step.text, { loader: 'ts', target: 'node20' }).code);
-      const register = step.text.includes('new Engine') ? [] : ['--import', 'tidelock/register'];
-      const output = runNode(directory, ...register, 'sample.mjs');
+      const output = runNode(directory, ...chooseLauncher(step.text), 'sample.mjs');
       expect(output.split('\n').slice(0, -1)).toEqual(step.prints);
       return output;
     }
   }
+}
+
+/**
+ * Returns Node's arguments for a program. Unless it brings its own server, it connects over real sockets, which keep
+ * the process alive. So a sample that doesn't close its clients times out here, as it would hang for the reader.
+ */
+function chooseLauncher(program: string): readonly string[] {
+  if (/from 'tidelock(\/register|\/ioredis)?'/.test(program)) return [];
+  return [tool('tidelock/dist/cli.js'), 'exec', '--redirect', '--', process.execPath];
 }
 
 function runNode(cwd: string, ...args: readonly string[]): string {
