@@ -23,6 +23,9 @@ export const INTENDED_BREAKS: readonly string[] = [
   'tidelock/race value explore (1).order is gone',
   'tidelock/race type ExploreOptions .order is gone',
 
+  // A fault without an effect.
+  'tidelock/race value explore (1).faults[] no longer accepts "split pipeline"',
+
   // The lab's former names.
   'tidelock/lab value BrokenPromise is gone',
   'tidelock/lab type BrokenPromise is gone',

@@ -10,18 +10,10 @@ import type { OperationFault } from '../runtime/actor.ts';
  * - `'lost lock'`: a caller loses its Redis locks, in a long pause or without noticing, and then continues.
  * - `'lost reply'`: a command runs, but the connection breaks before its reply arrives.
  * - `'lag'`: a replica that is missing the last write answers a read.
- * - `'split pipeline'`: has no effect, because other callers can always run between the commands of a pipeline.
  */
-export type Fault = 'crash' | 'expiry' | 'lost lock' | 'lost reply' | 'lag' | 'split pipeline';
+export type Fault = 'crash' | 'expiry' | 'lost lock' | 'lost reply' | 'lag';
 
-export const FAULT_KINDS: readonly Fault[] = [
-  'crash',
-  'expiry',
-  'lost lock',
-  'lost reply',
-  'lag',
-  'split pipeline',
-];
+export const FAULT_KINDS: readonly Fault[] = ['crash', 'expiry', 'lost lock', 'lost reply', 'lag'];
 
 /** The state of a sleeper that may be polling. */
 export interface Poll {

@@ -63,10 +63,9 @@ it('with the lag fault, explore() finds a stale read from a replica', async () =
   expect(message).toMatch(/^2 +GET name → nil from a lagging replica /m);
 });
 
-it("finds a race between the commands of two pipelines, with or without the 'split pipeline' fault", async () => {
+it('finds a race between the commands of two pipelines', async () => {
   const log = (name: string) => (redis: Redis) =>
     redis.pipeline().rpush('log', name).rpush('log', name).exec();
   const clients = [log('a'), log('b')];
   expect(await messageOf(explore({ clients }))).toMatch(/^Race condition/);
-  expect(await messageOf(explore({ clients, faults: ['split pipeline'] }))).toMatch(/^Race condition/);
 });

@@ -62,18 +62,17 @@ function bruteForceOutcomes(programs: readonly Program[]): ReadonlySet<string> {
 /** Returns the outcomes that the search finds. */
 async function searchOutcomes(programs: readonly Program[]): Promise<ReadonlySet<string>> {
   const ends = new Set<string>();
-  const { isComplete } = await explore({
+  const { summary } = await explore({
     clients: programs.map(asCaller),
     schedules: 100_000,
     sharesMemory: false,
-    // Generated programs may share nothing, which causes a warning unless a fault is named.
-    faults: ['split pipeline'],
     finally: async (redis: Redis, results) => {
       const data = [await redis.get('x'), await redis.get('y'), await redis.lrange('list', 0, -1)];
       ends.add(JSON.stringify([results, data]));
     },
   });
-  expect(isComplete).toBe(true);
+  // The search must finish. Its only other complaint may be that the generated programs share no data.
+  expect(summary).toMatch(/^all orders|^no caller writes anything [^\n]* to `steps`\.?$/);
   return ends;
 }
 
