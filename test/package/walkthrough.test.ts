@@ -101,8 +101,9 @@ function runStep(step: Exclude<Step, { kind: 'output' }>, directory: string): st
         'sample.test.ts',
       );
     case 'program': {
-      save('sample.mjs', transformSync(step.text, { loader: 'ts', target: 'node20' }).code);
-      const output = runNode(directory, ...chooseLauncher(step.text), 'sample.mjs');
+      const { program, launcher } = prepareProgram(step.text);
+      save('sample.mjs', transformSync(program, { loader: 'ts', target: 'node20' }).code);
+      const output = runNode(directory, ...launcher, 'sample.mjs');
       expect(output.split('\n').slice(0, -1)).toEqual(step.prints);
       return output;
     }
@@ -110,12 +111,17 @@ function runStep(step: Exclude<Step, { kind: 'output' }>, directory: string): st
 }
 
 /**
- * Returns Node's arguments for a program. Unless it brings its own server, it connects over real sockets, which keep
- * the process alive. So a sample that doesn't close its clients times out here, as it would hang for the reader.
+ * Gives a program a server, and returns the arguments for Node. Unless it uses tidelock's own servers, it connects over
+ * TCP, so a sample that doesn't close its clients times out here, as it would hang for the reader.
  */
-function chooseLauncher(program: string): readonly string[] {
-  if (/from 'tidelock(\/register|\/ioredis)?'/.test(program)) return [];
-  return [tool('tidelock/dist/cli.js'), 'exec', '--redirect', '--', process.execPath];
+function prepareProgram(text: string): { readonly program: string; readonly launcher: readonly string[] } {
+  if (/from 'tidelock\/(register|ioredis)'/.test(text))
+    return { program: text, launcher: ['--import', 'tidelock/register'] };
+  if (text.includes("from 'tidelock'")) return { program: text, launcher: [] };
+  return {
+    program: text.replaceAll(/'redis:\/\/\w+:6379'/g, 'process.env.REDIS_URL'),
+    launcher: [tool('tidelock/dist/cli.js'), 'exec', '--', process.execPath],
+  };
 }
 
 function runNode(cwd: string, ...args: readonly string[]): string {
