@@ -3,6 +3,8 @@
  * code does that when it skips a job or returns a shared count. So does a double sale, which is why the test still fails.
  * Likewise explains a list whose items only differ in their order.
  */
+
+import { bytes, toText } from '../../../base/bytes.ts';
 import { readCallResult } from '../check/call-result.ts';
 import { type Difference, hasTtl } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
@@ -179,7 +181,7 @@ export function quote(text: string): string {
   return `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
 }
 
-/** Removes the database number from a key's name, and replaces masked IDs with a wildcard. */
+/** Decodes a key's name, removes its database number, and replaces masked IDs with a wildcard. */
 export function toKeyPattern(name: string): string {
-  return name.replace(/^\d+ /, '').replace(/<.*/, '*');
+  return toText(bytes(name)).replace(/^\d+ /, '').replace(/<.*/, '*');
 }

@@ -1,4 +1,5 @@
 /** Says in one line how an outcome differs from the serial ones, by naming a single field. The table shows the rest. */
+import { bytes, toText } from '../../../base/bytes.ts';
 import { ERROR_MESSAGE_KEY } from '../check/call-result.ts';
 import { type Difference, hasTtl, type Sides } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
@@ -114,7 +115,8 @@ export function describeDifference(difference: Difference, peers: readonly Diffe
       `it ${describeRunCount(difference.expected)}`,
     ];
   if (difference.kind === 'rows') return contrastItems(difference.table, 'row', difference);
-  const { name, actual, expected } = difference;
+  const { actual, expected } = difference;
+  const name = toText(bytes(difference.name));
   if (actual.text === expected.text)
     return hasTtl(actual) ? [`${name} has a TTL`, 'it has none'] : [`${name} has no TTL`, 'it has one'];
   const noun = actual.memberNoun ?? expected.memberNoun;

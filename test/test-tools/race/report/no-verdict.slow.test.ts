@@ -1,5 +1,6 @@
 /** Each thing that `explore` can't judge fails the test, and the line that the message names makes a correct program pass. */
 import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, get } from 'node:http';
@@ -30,6 +31,12 @@ const unlessLocked = (refuse: () => unknown) =>
     await count(redis);
     await redis.del('lock');
     return true;
+  });
+const fillCache = (key: string) =>
+  twice(async (redis) => {
+    const version = await redis.incr('version');
+    await redis.set(key, 1, 'EX', 60);
+    if (Number(await redis.get('version')) !== version) await redis.del(key);
   });
 const LOST_LOCK = { faults: ['lost lock'], stopAfterSweep: true } as const;
 const ASSERTION = { finally: async (redis: Redis) => (await redis.dbsize()) > 0 };
@@ -85,14 +92,25 @@ const CASES: Readonly<Record<string, Case>> = {
     options: unlessLocked(() => Promise.reject(Object.assign(new Error('busy'), { code: 'BUSY' }))),
     line: "refused: (result) => result?.code === 'BUSY'",
   },
+  'a call that throws a string': {
+    cause: 'possible race',
+    options: unlessLocked(() => Promise.reject('busy')),
+    line: "refused: (result) => result === 'busy'",
+  },
+  'a call that throws an error with a random ID in its message': {
+    cause: 'possible race',
+    options: unlessLocked(() => Promise.reject(new Error(`busy, request ${randomUUID()}`))),
+    line: "refused: (result) => result?.message?.startsWith('busy, request ')",
+  },
   'a missing key with a TTL': {
     cause: 'possible race',
-    options: twice(async (redis) => {
-      const version = await redis.incr('version');
-      await redis.set('price', 1, 'EX', 60);
-      if (Number(await redis.get('version')) !== version) await redis.del('price');
-    }),
+    options: fillCache('price'),
     line: "cacheKeys: ['price']",
+  },
+  "a missing key whose name isn't ASCII": {
+    cause: 'possible race',
+    options: fillCache('price:café'),
+    line: "cacheKeys: ['price:café']",
   },
   'a repeated synchronous call': {
     cause: 'possible race',
@@ -320,3 +338,7 @@ it.each([false, true])(
     });
   },
 );
+
+it("shows a key whose name isn't ASCII as it was written", async () => {
+  expect(await noVerdictOf(fillCache('price:café'))).toMatch(/^Can't judge: price:café is missing/);
+});
