@@ -232,6 +232,7 @@ describe('the drop-in', () => {
     { retryDelayOnFailover: 100, wait: 1, max: 10, auto: true, start: 0, labels: [] },
     { db: 2, tidelockPrefix: 'app:', allowShardingProxy: false },
     { db: '0' },
+    { RESTART: 'always' },
     { maxHoldMs: undefined, clockRateBound: null },
   ])('accepts %j, in the constructor and again in a call', async (settings) => {
     expect(await lockWith(settings, settings)).toBe('ran');
