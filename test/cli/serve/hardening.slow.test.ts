@@ -336,6 +336,21 @@ describe.skipIf(findOnPath('redis-server') === undefined || !canCreateNamespace(
       expect(replies).toEqual((isKept ? [1, 2, 3] : [1, 1, 1]).map((count) => `:${count}\r\n`));
     });
 
+    it('loads the snapshot in the working directory despite save "", as redis-server does', async () => {
+      enterProject({ ...FILES, 'redis.conf': 'save ""' });
+      const replies: string[] = [];
+      for (const program of [['redis-server'], [...tidelock, 'serve'], ['redis-server']]) {
+        const server = start([...program, 'redis.conf']);
+        await server.waitForOutput(/ready to accept/i);
+        const client = await open(namespace.pathTo('local', PORT));
+        replies.push(await client.call('INCR', 'starts'));
+        if (replies.length === 1) await client.call('SAVE');
+        server.process.kill('SIGTERM');
+        await server.waitForExit();
+      }
+      expect(replies).toEqual([':1\r\n', ':2\r\n', ':2\r\n']);
+    });
+
     it.each([
       [['tls-key-file locked.pem', 'tls-key-file-pass clé'], 'connects'],
       [

@@ -75,3 +75,12 @@ it('writes an AOF with --appendonly yes, and keeps using it on later starts with
   }
   expect(readdirSync(directory)).toContain('appendonlydir');
 });
+
+it('refuses save points at run time if it has nowhere to save', async () => {
+  const server = tidelock.start(['serve', '--port', '0']);
+  const [, port] = await server.waitForOutput(/Ready to accept connections on \S+:(\d+)\n/);
+  const client = await RawConnection.connect(Number(port));
+  expect(await client.call('CONFIG', 'SET', 'save', '10 1')).toMatch(/^-ERR .*has no data directory/);
+  expect(await client.call('CONFIG', 'SET', 'save', '')).toBe('+OK\r\n');
+  await shutDown(server, client);
+});
