@@ -121,3 +121,13 @@ it.each([{}, { finally: async (redis: Redis) => !(await redis.exists('broken')) 
     });
   },
 );
+
+it("doesn't blame the application if its Redlock needs fewer steps in the first schedule", async () => {
+  const redis = new Redis({ lazyConnect: true });
+  onTestFinished(() => redis.disconnect());
+  const locks = new Redlock([redis]);
+  const update = () =>
+    locks.tryUsing('job', async () => void (await redis.set('n', Number(await redis.get('n')) + 1)));
+  const { isComplete, summary } = await explore({ clients: [update, update] });
+  expect(isComplete, summary).toBe(true);
+});
