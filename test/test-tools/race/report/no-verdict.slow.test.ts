@@ -102,6 +102,16 @@ const CASES: Readonly<Record<string, Case>> = {
     options: unlessLocked(() => Promise.reject(new Error(`busy, request ${randomUUID()}`))),
     line: "refused: (result) => result?.message?.startsWith('busy, request ')",
   },
+  'a call that throws an error with a timestamp in its message': {
+    cause: 'possible race',
+    options: unlessLocked(() => Promise.reject(new Error(`busy at ${Date.now()}`))),
+    line: "refused: (result) => result?.message?.startsWith('busy at ')",
+  },
+  'a call that throws an error with a date in its message': {
+    cause: 'possible race',
+    options: unlessLocked(() => Promise.reject(new Error(`busy at ${new Date().toISOString()}`))),
+    line: "refused: (result) => result?.message?.startsWith('busy at ')",
+  },
   'a missing key with a TTL': {
     cause: 'possible race',
     options: fillCache('price'),
