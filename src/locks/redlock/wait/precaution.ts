@@ -54,7 +54,8 @@ export function precautionLeftMs(
   verdicts: readonly Verdict[],
   { quorum }: Pick<Collaborators, 'quorum'>,
 ): number {
-  const isPrecaution = (each: Verdict) => each.kind === 'unrecovered' || findExplanation(each) !== undefined;
+  const isPrecaution = (each: Verdict) =>
+    each.kind === 'amnesiac' || each.kind === 'unrecovered' || findExplanation(each) !== undefined;
   return verdicts.some(isPrecaution) ? pauseLeftMs(verdicts, quorum) : 0;
 }
 

@@ -95,6 +95,17 @@ describe('the first lock on a server without lock data', () => {
         expect([value, tookMs > maxTtlMs, tookMs < maxTtlMs + 4_000]).toEqual([true, true, true]);
       },
     );
+
+    it('waits if it is the first call since two of three servers restarted empty, 16 minutes ago', async () => {
+      const { trueClock, nodes, pod } = serviceFixture(3);
+      const previous = pod();
+      await previous.using('a', () => {});
+      await previous.close();
+      for (const node of nodes.slice(1)) node.restartEmpty();
+      trueClock.advance(16 * MINUTE_MS);
+      const { value, tookMs } = await advanceUntilSettled(trueClock, call(pod({}, remote)), 250);
+      expect([value, tookMs >= GRACE_MS, tookMs < GRACE_MS + 4_000]).toEqual([true, true, true]);
+    });
   });
 
   it('is waited out by the drop-in, even if that takes over a minute', async () => {
