@@ -134,7 +134,7 @@ describe.skipIf(!oracleAvailable)('five redis-servers (needs redis-server)', () 
       const others = servers.slice(3);
 
       for (const server of others) server.stall();
-      await expect(locks.tryAcquire('a')).rejects.toMatchObject({ isContention: false });
+      await expect(locks.acquire('a', { waitMs: 0 })).rejects.toMatchObject({ isContention: false });
       for (const server of others) server.resume();
 
       // The two take their fencing counters from the other three, so those must stay reachable meanwhile.
