@@ -16,6 +16,9 @@ beforeAll(async () => {
   address = `127.0.0.1:${(await engine.listen()).port}`;
   engine.call('ACL', 'SETUSER', 'app', 'on', '>secret', '~*', '&*', '+@all');
   writeFileSync(join(directory, 'set.lua'), "return redis.call('SET', 'written', 1)");
+  // `portable` fails unless a script runs.
+  const call = `require('net').connect(${address.split(':')[1]}, '127.0.0.1').end('EVAL "return 1" 0\\r\\n').resume()`;
+  writeFileSync(join(directory, 'call.cjs'), call);
 });
 afterAll(() => engine.close());
 
@@ -26,7 +29,7 @@ describe.each([
   'eval --data URL set.lua',
   'debug --data URL set.lua',
   'profile --data URL set.lua',
-  'portable --url URL node --version',
+  'portable --url URL node call.cjs',
   'lock job --url URL -- node --version',
   'locks --url URL',
   'pause-locks 1ms --url URL',
