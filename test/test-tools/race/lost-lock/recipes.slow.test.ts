@@ -63,7 +63,7 @@ it.runIf(hasPostgres)('the SQL recipe protects a transaction', async () => {
   const read = (start: string, end: string) => readSample('docs/recipes/sql-row.md', start, end);
   await db.exec(read('CREATE TABLE', '`'));
   await checkRecipe({
-    code: `${read('const readTotal', 'const locks')}${read('const fence', 'await addShipping')}const call = addShipping;`,
+    code: `${read('const readTotal', 'const redis')}${read('const fence', 'await addShipping')}const call = addShipping;`,
     names: { db, pgliteFence: () => redlock.pgFence(db.pool), work: async () => 5 },
     mistake: [/entry\.transaction/, 'db.transaction'],
     setup: () => db.exec('UPDATE orders SET total = 100; DELETE FROM shipments'),
