@@ -52,6 +52,11 @@ function recognisesTimers(io: TimerSource): boolean {
   return Boolean(isPending && hasFields && !timer._onTimeout && timer._destroyed);
 }
 
+/** Whether this is the timer of `socket.setTimeout`. Its argument is the socket or HTTP/2 session, and Node reuses it. */
+function isIdleTimer(timer: RealTimer): boolean {
+  return typeof Object(timer._timerArgs?.[0])._onTimeout === 'function';
+}
+
 export function watchRealTimers(runtime: RaceRuntime, world: World, io: TimerSource): void {
   if (!recognisesTimers(io)) {
     runtime.setAside(UNKNOWN_TIMERS_GAP);
@@ -73,7 +78,7 @@ export function watchRealTimers(runtime: RaceRuntime, world: World, io: TimerSou
     const { actor, isInsideCall, sleeps } = context;
     if (runtime.omitsExtraSteps || actor !== runtime.originActor || actor.role === 'hook') return;
     // Node's own idle timers begin unreferenced, and so does a sleep of `timers/promises`, which has an argument.
-    const isUnreferencedSleep = !timer.hasRef() && timer._timerArgs !== undefined;
+    const isUnreferencedSleep = !timer.hasRef() && timer._timerArgs !== undefined && !isIdleTimer(timer);
     if (!(timer.hasRef() || isUnreferencedSleep) || timer._idleTimeout === KEEP_ALIVE_DELAY_MS) return;
     // Node forgets the ID of a cancelled timer, so `clearTimeout(id)` couldn't reach the virtual one.
     let hasId = false;
