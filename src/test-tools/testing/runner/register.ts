@@ -1,6 +1,7 @@
 /** Sets up a process for `tidelock/register`. */
 import { findJest } from '../../intercept/base/jest-modules.ts';
 import { findLoadedLibrary } from '../../intercept/module-hook.ts';
+import { thawJasmineClock } from '../clock/jasmine-clock.ts';
 import { servers } from '../global-servers.ts';
 import { isMainRealmRedirected, isRedirected, redirectClients } from '../redirect.ts';
 import { hookWorkers, shareServersWithThreads } from '../worker-thread.ts';
@@ -17,4 +18,5 @@ export function register(): void {
     );
   redirectClients(process.env, shareServersWithThreads(servers));
   hookWorkers();
+  thawJasmineClock();
 }
