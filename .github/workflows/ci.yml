@@ -25,10 +25,11 @@ jobs:
         group: [checks, tests, slow, package, platforms]
     # Debian 12 ships redis-server 7.0.15, which the differential tests compare with.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # --init reaps the child processes that tests kill. The capabilities let tests create a network namespace and bring up its
-      # loopback, which keeps Wrangler offline. .ci/confined runs a command with the same ones.
-      options: --init --cap-add=SYS_ADMIN --cap-add=NET_ADMIN
+      # loopback, which keeps Wrangler offline. Wine needs a bind mount, which Docker's AppArmor profile forbids.
+      # .ci/confined runs a command with the same ones.
+      options: --init --cap-add=SYS_ADMIN --cap-add=NET_ADMIN --security-opt apparmor=unconfined
     steps:
       - uses: actions/checkout@v6
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

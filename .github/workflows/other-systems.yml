@@ -10,19 +10,18 @@ permissions:
 jobs:
   # These systems have no redis-server 7.0.15, so the tests that compare with it run only in ci.yml.
   other-systems:
-    name: npm test (Node ${{ matrix.node }}, ${{ matrix.os }})
+    name: npm test (${{ matrix.os }})
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
         os: [macos-latest, windows-latest]
-        node: [20, 22, 24]
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm test

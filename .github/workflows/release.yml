@@ -24,8 +24,8 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          # Trusted publishing needs npm 11.5.1 or later, which Node 24 includes.
-          node-version: 24
+          # Trusted publishing needs npm 11.5.1 or later, which Node 26 includes.
+          node-version: 26
           registry-url: https://registry.npmjs.org
           # A release must not be built from a cache that another workflow could have written.
           package-manager-cache: false

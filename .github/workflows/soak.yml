@@ -19,9 +19,9 @@ jobs:
       matrix:
         group: [tests, fuzzers, locks, storage, replication, races, node, windows, clients, hosts]
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # ci.yml explains these.
-      options: --init --cap-add=SYS_ADMIN --cap-add=NET_ADMIN
+      options: --init --cap-add=SYS_ADMIN --cap-add=NET_ADMIN --security-opt apparmor=unconfined
     steps:
       - uses: actions/checkout@v6
         with:
