@@ -102,9 +102,7 @@ export default defineConfig(({ mode }) => {
         ? [project('compare', COMPARING)]
         : [project('general', ['test'], [...RACE, ...CLOCK]), project('clock', CLOCK), project('race', RACE)],
       sequence: { sequencer: LabLastSequencer },
-      globalSetup:
-        { slow: [BUILD_FIRST], coverage: [BUILD_FIRST, 'test/support/source/coverage-setup.mjs'] }[mode] ??
-        [],
+      globalSetup: mode === 'slow' || mode === 'coverage' ? [BUILD_FIRST] : [],
       maxWorkers,
       experimental: { viteModuleRunner: false, nodeLoader: false },
       reporters: ['default', new SkipReporter()],

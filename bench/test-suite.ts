@@ -1,7 +1,7 @@
 /**
  * Compares the time of a whole test suite on redis-server, with `tidelock/register`, under `tidelock exec` and on
  * js-redis-server, in Jest and Vitest. Throws if any test fails. Needs Linux, the built
- * package and the npm registry. js-redis-server needs Node 22 or later, and is left out otherwise.
+ * package and the npm registry.
  *
  * Run: npm run ts -- bench/test-suite.ts [--files 40] [--rounds 3] [--workers 2] [--tarball another-build.tgz]
  */
@@ -74,7 +74,6 @@ const JS_REDIS_SERVER: RedisSetup = {
       String(port),
     ]),
 };
-const runsJsRedisServer = Number.parseInt(process.versions.node, 10) >= 22;
 
 /** The first is the baseline. */
 const REDIS_SETUPS: readonly RedisSetup[] = [
@@ -86,7 +85,7 @@ const REDIS_SETUPS: readonly RedisSetup[] = [
     config: 'plain',
     wrapper: ['node_modules/tidelock/dist/cli.js', 'exec', '--', process.execPath],
   },
-  ...(runsJsRedisServer ? [JS_REDIS_SERVER] : []),
+  JS_REDIS_SERVER,
 ];
 
 interface Times {
@@ -178,4 +177,3 @@ printGrid(`${files} files, ${workers} workers, Node ${process.versions.node}, me
   ['Runner', 'Server', 'Wall time', 'Ratio', 'CPU time', 'Ratio'],
   ...rows,
 ]);
-if (!runsJsRedisServer) console.log('\njs-redis-server was left out, because it needs Node 22 or later.');

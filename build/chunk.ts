@@ -54,7 +54,7 @@ export function wrapInFunction(text: string): string {
   const { code } = transformSync(body, {
     format: 'cjs',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     minifyWhitespace: true,
     minifySyntax: true,
     legalComments: 'inline',

@@ -9,7 +9,7 @@ export async function writeGuard(directory: string): Promise<void> {
     outfile: join(directory, 'guard.cjs'),
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     minifyWhitespace: true,
     minifySyntax: true,
   });

@@ -123,7 +123,7 @@ async function useMutex(clients: readonly Using[]): Promise<number[]> {
   // Every library gets the same arrivals, because their bursts decide the longest waits.
   const arrivals = new ManualWorld();
   const calls: Promise<number>[] = [];
-  for (const endMs = performance.now() + RUN_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + RUN_MS; performance.now() < endMs;) {
     const startMs = performance.now();
     let waitMs = MAX_WAIT_MS;
     const work = () => {

@@ -28,7 +28,7 @@ async function buildCode(): Promise<void> {
     entry: ENTRIES.map((name) => `src/${name}.ts`),
     outDir: dist,
     format: ['esm', 'cjs'],
-    target: 'node20',
+    target: 'node26',
     splitting: true,
     // Deno and Cloudflare Workers only know Node's modules by their `node:` names.
     removeNodeProtocol: false,

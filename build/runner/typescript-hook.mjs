@@ -58,11 +58,8 @@ function cachedJavaScript(text, url) {
   return code;
 }
 
+/** Node's own `stripTypeScriptTypes` would print a warning in every process. */
 function asJavaScript(text, url) {
   const { transformSync } = require('@swc/wasm-typescript');
-  const { code } = transformSync(text, { mode: 'strip-only', filename: new URL(url).pathname });
-  // Node 20 has no `using`.
-  if (!/^\s*(await )?using \w+\s*=/m.test(code)) return code;
-  return require('esbuild').transformSync(code, { target: 'node20', sourcefile: url, sourcemap: 'inline' })
-    .code;
+  return transformSync(text, { mode: 'strip-only', filename: new URL(url).pathname }).code;
 }

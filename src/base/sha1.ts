@@ -5,10 +5,5 @@ import { crypto } from './platform/node.ts';
 
 /** Returns the digest as a string, because allocating a Buffer for it takes longer than hashing a short input. */
 export function sha1(content: Buffer, encoding: 'hex' | 'binary'): ByteString {
-  // `crypto.hash` was added in Node 20.12, and is twice as fast.
-  return bytes(
-    crypto.hash
-      ? crypto.hash('sha1', content, encoding)
-      : crypto.createHash('sha1').update(content).digest(encoding),
-  );
+  return bytes(crypto.hash('sha1', content, encoding));
 }

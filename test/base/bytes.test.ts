@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   bytes,
@@ -15,16 +15,16 @@ import {
 const anyBytes = fc.uint8Array({ maxLength: 80 });
 
 describe('a ByteString', () => {
-  it('round-trips arbitrary bytes through a Buffer', () => {
-    fc.assert(
+  it('round-trips arbitrary bytes through a Buffer', async () => {
+    await fc.assert(
       fc.property(anyBytes, (content) => {
         expect([...toBuffer(fromBuffer(content))]).toEqual([...content]);
       }),
     );
   });
 
-  it('encodes text as UTF-8 and decodes it again', () => {
-    fc.assert(
+  it('encodes text as UTF-8 and decodes it again', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme', maxLength: 60 }), (text) => {
         expect(toText(fromText(text))).toBe(text);
         expect(fromText(text)).toBe(Buffer.from(text, 'utf8').toString('latin1'));
@@ -36,8 +36,8 @@ describe('a ByteString', () => {
     expect(toText(bytes('\xff'))).toBe('\ufffd');
   });
 
-  it('compares byte by byte, like memcmp', () => {
-    fc.assert(
+  it('compares byte by byte, like memcmp', async () => {
+    await fc.assert(
       fc.property(anyBytes, anyBytes, (a, b) => {
         expect(Math.sign(compareBytes(fromBuffer(a), fromBuffer(b)))).toBe(Math.sign(Buffer.compare(a, b)));
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { nearestName } from '../../src/base/input/name-suggestion.ts';
 import { checkOptions } from '../../src/base/option-name.ts';
@@ -45,8 +45,8 @@ describe('option name validation', () => {
     expect(errorFor(options)).toBe(expected);
   });
 
-  it('suggests the right name when any one letter is missing', () => {
-    fc.assert(
+  it('suggests the right name when any one letter is missing', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...NAMES), fc.nat(), (name, at) => {
         const index = at % name.length;
         return nearestName(name.slice(0, index) + name.slice(index + 1), NAMES) === name;

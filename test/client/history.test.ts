@@ -3,7 +3,7 @@
  * one event can't see a mistake that only shows at the second.
  */
 import { EventEmitter } from 'node:events';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Command } from 'ioredis';
 import { expect, it } from 'vitest';
 import { ManualWorld } from '../../src/base/world.ts';
@@ -18,7 +18,7 @@ import { SEED } from '../support/seed.ts';
 const RUNS = { seed: Number(SEED), numRuns: 200 };
 const historyOf = <T>(event: fc.Arbitrary<T>) => fc.array(event, { minLength: 2, maxLength: 12 });
 
-it('a watch dates the latest lost connection, and reports each reconnect once', () => {
+it('a watch dates the latest lost connection, and reports each reconnect once', async () => {
   const events = historyOf(fc.constantFrom('close', 'reconnecting', 'ready'));
   const property = fc.property(events, (history) => {
     const [client, clock] = [new EventEmitter(), new ManualWorld()];
@@ -38,7 +38,7 @@ it('a watch dates the latest lost connection, and reports each reconnect once', 
     // The watch only holds its listeners weakly, so this keeps ours alive until here.
     listener();
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 it('a write only counts as on disk if its own connection has confirmed it, on a server that waits for its fsync', async () => {
@@ -46,7 +46,7 @@ it('a write only counts as on disk if its own connection has confirmed it, on a 
   const calls = historyOf(
     fc.record({ before: change, during: change, version: fc.constantFrom('8.0.2', '7.4.2') }),
   );
-  const property = fc.asyncProperty(calls, async (history) => {
+  const property = fc.property(calls, async (history) => {
     const client = Object.assign(new EventEmitter(), { status: 'ready', stream: {} });
     let [version, onScript] = ['8.0.2', () => {}];
     const reconnect = (kind: string, nextVersion: string) => {
@@ -81,7 +81,7 @@ it('a write only counts as on disk if its own connection has confirmed it, on a 
   await fc.assert(property, RUNS);
 });
 
-it('a request that resembles recent ones is encoded with its own script, keys and arguments', () => {
+it('a request that resembles recent ones is encoded with its own script, keys and arguments', async () => {
   const lists = fc.constantFrom(['a'], ['b'], ['a', 'b']);
   const property = fc.property(historyOf(fc.tuple(fc.constantFrom('s1', 's2'), lists, lists)), (history) => {
     const createCommand = evalshaFactoryFor(Command as unknown as CommandClass);
@@ -95,5 +95,5 @@ it('a request that resembles recent ones is encoded with its own script, keys an
       sent.add(sha1);
     }
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });

@@ -79,7 +79,7 @@ function locksAreCorrect(changes: number, names = ['orders', 'stock', 'report'],
     fc.subarray(SERVERS, { minLength: 1 }),
     fc.array(rollout, { minLength: 1, maxLength: 3 }),
   );
-  return fc.asyncProperty(fc.noBias(runs), async ([first, rollouts]) => {
+  return fc.property(fc.noBias(runs), async ([first, rollouts]) => {
     let servers = first;
     const deployment = new Deployment(
       SERVERS.map(() => ({ evicts: true })),

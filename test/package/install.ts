@@ -24,24 +24,22 @@ const APP = fileURLToPath(new URL('app', import.meta.url));
 
 const TYPES = ['typescript', '@types/node'];
 const CLIENTS = ['ioredis', 'redis', 'redlock'];
-/** Users get the newest Vitest and fast-check, except on Node 20, where they need version 4 of each. CI runs both. */
-const TEST_TOOLS = process.versions.node.startsWith('20.')
-  ? ['vitest', '@vitest/coverage-v8', 'fast-check', '@types/node'].map(withCheckoutVersion)
-  : ['vitest@latest', '@vitest/coverage-v8@latest', 'fast-check@latest', '@types/node@24'];
+const TEST_TOOLS = ['vitest@latest', '@vitest/coverage-v8@latest', 'fast-check@latest'];
 /** Packages that only this suite needs. Vite comes with Vitest. */
 const OTHERS = [
+  'fast-check4@npm:fast-check@4',
   'jest@30',
-  'rollup@4',
+  'rollup@5',
   '@rollup/plugin-commonjs@29',
   '@rollup/plugin-node-resolve@16',
   'webpack@5',
-  'eslint@9',
+  'eslint@10',
   'mock-fs@5',
-  'sinon@21',
-  'mocha@11',
-  'jasmine@5',
-  'ava@6',
-  '@japa/runner@4',
+  'sinon@22',
+  'mocha@12',
+  'jasmine@7',
+  'ava@8',
+  '@japa/runner@5',
 ];
 
 export default async function install(project: TestProject): Promise<() => Promise<void>> {

@@ -1,10 +1,11 @@
 /** The built package under the mocks of Jest, node:test, Sinon and mock-fs. test/test-tools/testing/clock covers Vitest's. */
 import { expect, it } from 'vitest';
+import { isInstalled, RUNTIME_PATHS } from '../support/runtimes.ts';
 import { APP, run, tool, write } from './run.ts';
 
 const SHARED = `
   const assert = require('node:assert');
-  const [mockFs, sinon] = [require('mock-fs'), require('sinon')];
+  const sinon = require('sinon');
   const { servers } = require('tidelock/register');
   const [redis, other] = [1, 2].map(() => new (require('ioredis'))('redis://mocks.invalid'));
   const engine = servers.at('mocks.invalid');
@@ -14,17 +15,6 @@ const SHARED = `
     advance(7_200_000);
     assert.equal(await popped, null);
   };
-  test('mock-fs', async () => {
-    await Promise.all([redis.ping(), other.ping()]);
-    mockFs({}, { createCwd: false, createTmp: false });
-    try {
-      assert.equal(await redis.pfadd('visitors', 'a') + await redis.eval('return 7 --' + process.pid, 0), 8);
-      assert.equal(require('node:fs').readdirSync('/').length, 0);
-    } finally {
-      mockFs.restore();
-    }
-    await redis.flushall();
-  });
   test("Sinon's stubs", async () => {
     await redis.set('session', 'alice', 'EX', 60);
     const later = Date.now() + 120_000;
@@ -75,7 +65,7 @@ it("the servers follow Jest's fake timers, and ignore its stubs", async () => {
     "module.exports = require('tidelock/jest').withTidelock({ transform: {}, testRegex: 'mocks.jest.cjs$' });",
   );
   expect(await run(APP, process.execPath, tool('jest/bin/jest.js'), '--config', config)).toMatch(
-    /Tests: +9 passed/,
+    /Tests: +8 passed/,
   );
 });
 
@@ -93,5 +83,32 @@ it("the servers follow node:test's fake timers", async () => {
       assert.equal(await redis.dbsize(), 0);
     });`,
   );
-  expect(await run(APP, process.execPath, file)).toMatch(/pass 3/);
+  expect(await run(APP, process.execPath, file)).toMatch(/pass 2/);
+});
+
+it.skipIf(!isInstalled('Node 26.1'))('the servers work under mock-fs, in Jest and in node:test', async () => {
+  const source = `const mockFs = require('mock-fs');
+  require('tidelock/register');
+  const [redis, other] = [1, 2].map(() => new (require('ioredis'))('redis://mocks.invalid'));
+  const assert = require('node:assert');
+  test('mock-fs', async () => {
+    await Promise.all([redis.ping(), other.ping()]);
+    mockFs({}, { createCwd: false, createTmp: false });
+    try {
+      assert.equal(await redis.pfadd('visitors', 'a') + await redis.eval('return 7 --' + process.pid, 0), 8);
+      assert.equal(require('node:fs').readdirSync('/').length, 0);
+    } finally {
+      mockFs.restore();
+    }
+    await redis.flushall();
+  });`;
+  write('mock-fs.jest.cjs', source);
+  const config = write(
+    'mock-fs.config.cjs',
+    "module.exports = require('tidelock/jest').withTidelock({ transform: {}, testRegex: 'mock-fs.jest.cjs$' });",
+  );
+  const file = write('mock-fs.node.cjs', `const { test } = require('node:test'); ${source}`);
+  const node = RUNTIME_PATHS['Node 26.1'];
+  expect(await run(APP, node, tool('jest/bin/jest.js'), '--config', config)).toMatch(/Tests: +1 passed/);
+  expect(await run(APP, node, file)).toMatch(/pass 1/);
 });

@@ -32,7 +32,7 @@ it('npm installs the package with the latest version of every peer dependency', 
 });
 
 it('the type declarations compile with ioredis 5, although they are built with ioredis 6', async () => {
-  const directory = await installWith('ioredis-5', ['ioredis@5', 'typescript@5.9', '@types/node@20']);
+  const directory = await installWith('ioredis-5', ['ioredis@5', 'typescript@5.9', '@types/node@26']);
   writeFileSync(
     join(directory, 'user.mts'),
     `import { Redis } from 'ioredis';
@@ -53,16 +53,15 @@ const groups: [title: string, body: () => void][] = [];
 const LAB = 'node_modules/tidelock/dist/cli.js lab run -l tidelock -n 2 --rounds 2 --ttl 200'.split(' ');
 
 groups.push([
-  'with fast-check 5, which requires Node 22',
+  'with fast-check 4, the oldest supported version',
   () => {
     let directory: string;
     beforeAll(async () => {
-      directory = await installWith('fast-check-5', ['fast-check@5', 'core-js@3']);
+      directory = await installWith('fast-check-4', ['fast-check@4']);
     });
 
-    it('tidelock/lab runs on older Node versions if core-js polyfills the iterator helpers', async () => {
-      const iterators = ['--import', 'core-js/actual/iterator/index.js'];
-      expect(await run(directory, process.execPath, ...iterators, ...LAB)).toMatch(/ exclusion +kept\n/);
+    it('tidelock/lab runs', async () => {
+      expect(await run(directory, process.execPath, ...LAB)).toMatch(/ exclusion +kept\n/);
     });
 
     it("the samples in the lab's reference run", async () => {
@@ -76,8 +75,7 @@ groups.push([
         fc.configureGlobal({ numRuns: 2, seed: 1 });`;
       const body = samples.join('').replace(/(seconds|seeds): \d+/g, 'seeds: 2');
       writeFileSync(join(directory, 'samples.mjs'), `${head}\n${body}console.log('done');`);
-      const iterators = ['--import', 'core-js/actual/iterator/index.js'];
-      expect(await run(directory, process.execPath, ...iterators, 'samples.mjs')).toBe('done\n');
+      expect(await run(directory, process.execPath, 'samples.mjs')).toBe('done\n');
     });
 
     it('fuzzScript finds and shrinks a value that only the random search tries', async () => {
@@ -86,16 +84,8 @@ groups.push([
         const invariant = ({ reply }) => !(reply >= 37 && reply < 90);
         await fuzzScript(script, { args: ['key', 1], invariant }).catch(({ message }) => console.log(message));`;
       writeFileSync(join(directory, 'fuzz.mjs'), program);
-      const iterators = ['--import', 'core-js/actual/iterator/index.js'];
-      expect(await run(directory, process.execPath, ...iterators, 'fuzz.mjs')).toMatch(
+      expect(await run(directory, process.execPath, 'fuzz.mjs')).toMatch(
         /the invariant doesn't hold.*\b37\b/s,
-      );
-    });
-
-    it('tidelock/lab recommends fast-check 4 if Node lacks the iterator helpers', async () => {
-      const old = ['--import', 'data:text/javascript,delete globalThis.Iterator'];
-      await expect(run(directory, process.execPath, ...old, ...LAB)).rejects.toThrow(
-        /this version of Node \(Iterator is not defined\)\. Install fast-check@4 instead/,
       );
     });
   },

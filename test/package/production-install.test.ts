@@ -72,7 +72,7 @@ it("finds the project's tools although it can't resolve them itself, and says wh
 // Each of these downloads a package manager, which then downloads everything again.
 if (IS_SOAK) {
   it('works with pnpm without hoisting, which leaves the tools out of a production install', async () => {
-    const pnpm = await installManager('pnpm', 'pnpm@10');
+    const pnpm = await installManager('pnpm', 'pnpm@12');
     const settings = 'hoist=false\nignore-scripts=true\nstore-dir=store';
     const directory = createProject('pnpm-service', {
       'package.json': SERVICE,

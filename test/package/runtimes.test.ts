@@ -81,7 +81,7 @@ describe.each([
   it.skipIf(!isInstalled('wrangler'))(
     'the requests of a Cloudflare Worker can share their locks',
     async () => {
-      const command = [RUNTIME_PATHS['Node 22'], 'workers.mjs', RUNTIME_PATHS.wrangler];
+      const command = [process.execPath, 'workers.mjs', RUNTIME_PATHS.wrangler];
       const { stdout } = await runOffline(directory, [...WITHOUT_NETWORK, ...command]);
       expect(Number.parseInt(stdout, 10)).toBeLessThan(MAX_WORKER_BYTES);
     },

@@ -55,7 +55,7 @@ it.each<[runner: string, scenarioCount: number, body: string, args: string[]]>([
     [tool('jasmine/bin/jasmine.js'), REGISTER, '--random=false', FILE],
   ],
   ['Mocha', 10, `define(it, ${SINON})`, [tool('mocha/bin/mocha.js'), REGISTER, '--timeout=60000', FILE]],
-  ['AVA', 10, `define(require('ava').serial, ${SINON})`, [tool('ava/entrypoints/cli.mjs'), FILE]],
+  ['AVA', 10, `define(require('ava').default.serial, ${SINON})`, [tool('ava/entrypoints/cli.js'), FILE]],
   [
     'Japa',
     10,

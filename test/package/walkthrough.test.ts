@@ -102,7 +102,7 @@ function runStep(step: Exclude<Step, { kind: 'output' }>, directory: string): st
       );
     case 'program': {
       const { program, launcher } = prepareProgram(step.text);
-      save('sample.mjs', transformSync(program, { loader: 'ts', target: 'node20' }).code);
+      save('sample.mjs', transformSync(program, { loader: 'ts', target: 'node26' }).code);
       const output = runNode(directory, ...launcher, 'sample.mjs');
       expect(output.split('\n').slice(0, -1)).toEqual(step.prints);
       return output;

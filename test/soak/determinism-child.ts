@@ -3,7 +3,7 @@
  * A level is `port`, a client package (for tidelock's locks on sockets), or a library name (for that library on its own
  * client). A topology may follow a slash, as in `redis/cluster`.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LIBRARIES, libraryOf } from '../../src/test-tools/lab/adapter/library.ts';
 import { hashHistory } from '../../src/test-tools/lab/history/history.ts';
 import type { Topology } from '../../src/test-tools/lab/instance/deployment.ts';

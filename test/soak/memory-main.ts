@@ -5,10 +5,10 @@
  */
 import { execFile } from 'node:child_process';
 import { parseArgs, promisify } from 'node:util';
-import fc from 'fast-check';
 import { ManualWorld } from '../../src/base/world.ts';
 import { fuzzRequest } from '../embedded/fuzz/grammar.ts';
 import { buildCommandLine, type RunningProcess } from '../support/cli/command-line.ts';
+import { sampleOf } from '../support/property.ts';
 import { SEED } from '../support/seed.ts';
 import { RawConnection } from '../support/wire/raw-connection.ts';
 
@@ -65,7 +65,7 @@ async function fuzz(port: string, isOver: () => boolean): Promise<number> {
   const client = await RawConnection.connect(Number(port));
   let sent = 0;
   while (!isOver()) {
-    const requests = fc.sample(fuzzRequest, { seed: Math.floor(world.random() * 2 ** 31), numRuns: 300 });
+    const requests = sampleOf(fuzzRequest, { seed: Math.floor(world.random() * 2 ** 31), numRuns: 300 });
     const kept = requests.map(({ argv }) => argv).filter((argv) => !isExcludedFromFuzzing(argv));
     await client.pipeline(kept);
     sent += kept.length;

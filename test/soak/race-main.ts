@@ -4,7 +4,7 @@
  */
 
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compareWithBruteForce, createConnections, programs } from '../support/race/brute-force.ts';
 import { compareTimersWithBruteForce, timerPrograms } from '../support/race/brute-force-timers.ts';
 import { FORMS } from '../support/race/rewrites.ts';
@@ -35,10 +35,10 @@ const forms = FORMS.filter((form) =>
 );
 const variants = [connections, ...(values.rewrites ? forms : [])];
 const property = values.timers
-  ? fc.asyncProperty(timerPrograms(2 * requests), async (program) => {
+  ? fc.property(timerPrograms(2 * requests), async (program) => {
       for (const each of variants) record(await compareTimersWithBruteForce(program, each, schedules));
     })
-  : fc.asyncProperty(programs(requests), async (program) => {
+  : fc.property(programs(requests), async (program) => {
       for (const each of variants) record(await compareWithBruteForce(program, each, schedules));
     });
 await fc.assert<unknown>(property, { numRuns: Number(values.programs), seed: Number(values.seed) });

@@ -1,5 +1,5 @@
 /** Generates any Unicode character, for use as the `unit` of random strings. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const FIRST_SURROGATE = 0xd800;
 const SURROGATES = 0x800;

@@ -12,7 +12,7 @@ export function localSocketPath(name: string): string {
   return IS_WINDOWS ? `\\\\.\\pipe\\${file}` : join(tmpdir(), file);
 }
 
-/** Windows only allows symbolic links with a privilege. Wine 8 reports success, but creates neither them nor junctions. */
+/** Windows only allows symbolic links with a privilege. Wine reports success, but creates neither them nor junctions. */
 export function canCreateLinks(type: 'file' | 'junction' = 'file'): boolean {
   if (!IS_WINDOWS) return true;
   const directory = mkdtempSync(join(tmpdir(), 'tidelock-link-'));

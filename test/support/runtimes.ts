@@ -14,8 +14,8 @@ export const RUNTIME_PATHS = {
   deno: join(DIRECTORY, 'node_modules/.bin/deno'),
   glide: join(DIRECTORY, 'node_modules/@valkey/valkey-glide'),
   wrangler: join(DIRECTORY, 'node_modules/wrangler/bin/wrangler.js'),
-  /** Wrangler needs a newer Node than the tests do. */
-  'Node 22': join(DIRECTORY, 'conda/bin/node'),
+  /** mock-fs 5.5 fails to load in the newest releases of Node 26. */
+  'Node 26.1': join(DIRECTORY, 'node-26.1/bin/node'),
 } as const;
 
 /** The oldest supported Bun and the newest, whose fake timers and Redis client differ. */

@@ -1,5 +1,5 @@
 /** Runs before each test file. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeEach, expect } from 'vitest';
 import { forgetWarnings } from '../../src/base/input/warning.ts';
 import './environment.ts';

@@ -11,7 +11,7 @@ export async function until(
   holds: () => boolean | Promise<boolean>,
   limitMs = 30_000,
 ): Promise<void> {
-  for (const startMs = performance.now(); !(await holds()); ) {
+  for (const startMs = performance.now(); !(await holds());) {
     if (performance.now() - startMs > limitMs) throw new Error(`waited ${limitMs} ms for: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }

@@ -74,7 +74,7 @@ export function printedByRealLua(programs: readonly Program[]): readonly string[
   });
   if (ran.error !== undefined) return undefined;
   const texts: string[] = [];
-  for (let at = 0; at < ran.stdout.length; ) {
+  for (let at = 0; at < ran.stdout.length;) {
     const line = ran.stdout.indexOf('\n', at);
     const end = line + 1 + Number(ran.stdout.slice(at, line));
     texts.push(ran.stdout.slice(line + 1, end));

@@ -26,13 +26,13 @@ const RESERVED_PAGE_FRACTION = 1 / 10;
  */
 const PAGE_CHECK_HEAP_FRACTION = 0.7;
 const OLD_SPACE_BYTES = oldSpaceBytes();
-/** The young generation's share of the heap limit: three times Node 20's default semi-space size. */
+/** The young generation's share of the heap limit: three semi-spaces of 16 MiB. */
 const YOUNG_GENERATION_BYTES = 48 * 2 ** 20;
-/** Node 20's two semi-spaces. Those of later versions are larger, which must not make the heap look fuller. */
+/** Two such semi-spaces. Node's own are larger, which must not make the heap look fuller. */
 const NEW_SPACE_BYTES = 32 * 2 ** 20;
 /**
- * Node 24 adds 192 MiB for the young generation to the heap limit, which long-lived data can't use. With a small
- * `--max-old-space-size`, that would exceed the reserve, so the limit is capped at what it is in Node 20.
+ * Node adds 96 MiB for the young generation to the heap limit, which long-lived data can't use. With a small
+ * `--max-old-space-size`, that would exceed the reserve, so only YOUNG_GENERATION_BYTES of it count.
  */
 const MAX_HEAP_LIMIT_BYTES = OLD_SPACE_BYTES + YOUNG_GENERATION_BYTES;
 export const YOUNG_SPACES = new Set(['new_space', 'new_large_object_space']);

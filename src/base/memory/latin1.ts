@@ -1,7 +1,6 @@
 /**
- * Converts between buffers and latin1 strings, using the fastest method for each length. On Node 20, reading up to 24
- * bytes takes 20–56 ns, compared with 75–108 ns for latin1Slice. A native write call costs as much as copying about 20
- * characters in a loop.
+ * Converts between buffers and latin1 strings, using the fastest method for each length. For a short string, a native
+ * call such as latin1Slice costs more than copying the characters in JavaScript.
  */
 import { type ByteString, bytes, EMPTY } from '../bytes.ts';
 

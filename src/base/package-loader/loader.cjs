@@ -76,7 +76,7 @@ function createJestReader() {
   // Use Jest's version of node:module, because its `createRequire` respects the test's mocks.
   const jestModule = require('node:module');
   const requireAnyTime = (name) =>
-    name === 'node:module' ? jestModule : (getBuiltinModule?.(name) ?? require(name));
+    name === 'node:module' ? jestModule : (getBuiltinModule(name) ?? require(name));
   const { readFileSync } = requireAnyTime('node:fs');
   return (file) => {
     const filename = __filename.replace(/loader(?=\.cjs$)/, file);
@@ -155,7 +155,7 @@ function later(read, isBuiltIn) {
 
 /**
  * Returns a code cache in the directory of Node's compile cache, or undefined if there is none. That directory is set
- * by `module.enableCompileCache()` or by NODE_COMPILE_CACHE, which works here even on Node 20.
+ * by `module.enableCompileCache()` or by NODE_COMPILE_CACHE.
  */
 function findCache() {
   const { NODE_COMPILE_CACHE: asked, NODE_DISABLE_COMPILE_CACHE: refused } = process.env;

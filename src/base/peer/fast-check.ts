@@ -16,19 +16,14 @@ export async function loadFastCheck(feature = 'The lab'): Promise<FastCheck> {
     // A bundle has no installed packages, but may contain fast-check.
     module = installed === undefined ? await import('fast-check') : (installed.load() as FastCheckModule);
   } catch (cause) {
-    const advice = installed === undefined ? describeMissingTool('fast-check') : describeLoadFailure(cause);
+    const advice =
+      installed === undefined
+        ? describeMissingTool('fast-check')
+        : `It failed to load: ${(cause as Error).message ?? cause}`;
     throw new Error(`${feature} requires fast-check. ${advice}`, { cause });
   }
   // fast-check 5 has no default export, but a test runner's module interop may put all the exports under `default`.
   const fast = module.default ?? module;
   checkPeerVersion(fast.__version, requirement);
   return fast;
-}
-
-function describeLoadFailure(cause: unknown): string {
-  const { name, message = cause } = cause as Error;
-  // fast-check 5 requires Node 22.12, and throws a ReferenceError on older versions.
-  return name === 'ReferenceError'
-    ? `The installed version doesn't run on this version of Node (${message}). Install fast-check@4 instead.`
-    : `It failed to load: ${message}`;
 }

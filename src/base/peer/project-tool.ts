@@ -57,8 +57,8 @@ function loadTool(name: string, importer: string): unknown {
   try {
     return createRequire(importer)(name);
   } catch (error) {
-    const nodeModule = (runInThisContext('process') as typeof process).getBuiltinModule?.('node:module');
-    if (nodeModule === undefined || nodeModule.createRequire === createRequire) throw error;
+    const nodeModule = (runInThisContext('process') as typeof process).getBuiltinModule('node:module');
+    if (nodeModule.createRequire === createRequire) throw error;
     return nodeModule.createRequire(importer)(name);
   }
 }

@@ -49,6 +49,8 @@ function randomFillSync(buffer: Buffer): Buffer {
 
 export const crypto = {
   randomFillSync,
+  hash: (kind: keyof typeof DIGESTS, data: Uint8Array, encoding: BufferEncoding) =>
+    new Hash(kind).update(data).digest(encoding),
   createHash: (kind: keyof typeof DIGESTS) => new Hash(kind),
   /** Compares HMACs of both inputs, so that the timing doesn't reveal where they differ. */
   timingSafeEqual(a: Uint8Array, b: Uint8Array): boolean {

@@ -104,7 +104,7 @@ class ClassPart {
 function parse(pattern: ByteString, nocase: boolean): Part[] {
   const parts: Part[] = [];
   let classes: ByteClass[] = [];
-  for (let at = 0; at < pattern.length; ) {
+  for (let at = 0; at < pattern.length;) {
     if (pattern[at] === '*') {
       while (pattern[at] === '*') at++;
       parts.push(toPart(classes));

@@ -266,7 +266,7 @@ export class StreamLog {
 
   #trim({ approximate = false, limit = 0, mayRemove }: TrimOptions, goal: TrimGoal): number {
     const before = this.#size;
-    for (let index = 0; index < this.#chunks.length && !goal.isDone(); ) {
+    for (let index = 0; index < this.#chunks.length && !goal.isDone();) {
       const chunk = this.#chunks.get(index) as StreamChunk;
       if (limit > 0 && before - this.#size + chunk.liveCount > limit) break;
       const isWhollyPast = goal.coversChunk(chunk);

@@ -4,7 +4,7 @@
  */
 import { isVersion4 } from './kind.ts';
 
-/** Half of the socket's buffer in Node 20, which leaves room for the client's own commands. */
+/** Half of the smallest default socket buffer (16 KiB, on Windows), which leaves room for the client's own commands. */
 const MAX_BYTES_AHEAD_OF_SUBSCRIBE = 8 * 1024;
 const SUBSCRIPTION_TYPES = ['CHANNELS', 'PATTERNS', 'SHARDED'];
 

@@ -32,7 +32,7 @@ export function createRemoteCall(world: World): RemoteCall {
         isConnected = true;
         socket.write(requests.map(encodeRequest).join(''), 'latin1');
       });
-      socket.on('data', (chunk) => {
+      socket.on('data', (chunk: Buffer) => {
         try {
           decoder.feed(chunk);
           for (let reply = decoder.next(); reply !== undefined; reply = decoder.next()) replies.push(reply);

@@ -167,9 +167,7 @@ async function listLibraries(
 
 /** An entry of FUNCTION LIST, which is an array of names and values in RESP2, and a map or an object in RESP3. */
 type LibraryListEntry =
-  | readonly unknown[]
-  | ReadonlyMap<string, unknown>
-  | { readonly library_name: unknown };
+  readonly unknown[] | ReadonlyMap<string, unknown> | { readonly library_name: unknown };
 
 function libraryNameOf(listed: LibraryListEntry): string {
   if ('library_name' in listed) return String(listed.library_name);

@@ -152,7 +152,7 @@ export function createProcessEnvironment(
       enumerable: true,
       get: () => requireReal('node:punycode'),
     });
-  // From Node 22 on, code can load built-in modules with this function instead of `require`.
+  // Code can load built-in modules with this function instead of `require`.
   Object.assign(process, { getBuiltinModule: (name: string) => builtins[name.replace(/^node:/, '')] });
   return { globals, builtins };
 }

@@ -13,10 +13,10 @@ import { currentRealm } from '../intercept/base/test-realm.ts';
 import type * as WorkerCode from './jest-worker.ts';
 import { bridgeServers } from './realm-bridge.ts';
 
-// Jest replaces `createRequire` in its sandboxes. Without `getBuiltinModule` (before Node 20.16), or under a tool that
-// keeps its state in the sandbox, `tidelock/register` creates the servers as usual.
-const nodeModule = mainGlobal.process.getBuiltinModule?.('node:module');
-if (nodeModule !== undefined && !isRunningUnderTool() && !(SERVERS_KEY in globalThis)) {
+// Under a tool that keeps its state in Jest's sandbox, `tidelock/register` creates the servers as usual.
+if (!isRunningUnderTool() && !(SERVERS_KEY in globalThis)) {
+  // Jest replaces `createRequire` in its sandboxes.
+  const nodeModule = mainGlobal.process.getBuiltinModule('node:module');
   const shared: typeof WorkerCode = nodeModule.createRequire(import.meta.url)('../jest-worker.cjs');
   Reflect.set(globalThis, SERVERS_KEY, bridgeServers(shared.createServers(currentRealm()), shared));
 }

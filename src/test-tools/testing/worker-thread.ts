@@ -131,7 +131,7 @@ function handleWorkerConnection(client: Socket, paths: SocketPathProvider): void
   client
     .unref()
     .once('end', answerProbe)
-    .once('data', (first) => {
+    .once('data', (first: Buffer) => {
       client.off('end', answerProbe);
       const end = first.indexOf(REQUEST_TERMINATOR);
       const [name, ...args] = JSON.parse(first.toString('utf8', 0, end)) as SocketRequest;

@@ -58,7 +58,7 @@ class StructureWriter {
    * Emits a block and everything that it dominates. The last merge block is handled by iteration instead of recursion.
    */
   writeSubtree(start: number): void {
-    for (let index: number | undefined = start; index !== undefined; ) {
+    for (let index: number | undefined = start; index !== undefined;) {
       const after: number[] = this.#tree.isLoopHeader[index]
         ? this.#tree.outerMerges[index]!
         : this.#tree.innerMerges[index]!;

@@ -123,7 +123,7 @@ function callHandler(host: Host, handler: LuaValue, failure: XpcallFailure): Lua
   if (typeof handler !== 'function') return HANDLER_FAILED_RESULT;
   const outer = state.handledError;
   let below = outer;
-  for (let last = failure; last.cCallDepth < MAX_HANDLER_DEPTH; ) {
+  for (let last = failure; last.cCallDepth < MAX_HANDLER_DEPTH;) {
     enterHandler(state, last, below);
     try {
       return finishHandler(state, failure, calls.asHandler(handler, last.value));
@@ -142,7 +142,7 @@ function* callHandlerGenerator(host: Host, handler: LuaValue, failure: XpcallFai
   if (typeof handler !== 'function') return HANDLER_FAILED_RESULT;
   const outer = state.handledError;
   let below = outer;
-  for (let last = failure; last.cCallDepth < MAX_HANDLER_DEPTH; ) {
+  for (let last = failure; last.cCallDepth < MAX_HANDLER_DEPTH;) {
     enterHandler(state, last, below);
     try {
       return finishHandler(state, failure, yield* calls.generatorAsHandler(handler, last.value));

@@ -183,7 +183,7 @@ function makeForeach(host: LuaHost): DualFormBuiltin {
     plain(...args) {
       const table = checkTable(1, args[0], args.length);
       const fn = checkFunction(2, args[1], args.length);
-      for (let cursor = table.nextCursor(undefined); cursor >= 0; ) {
+      for (let cursor = table.nextCursor(undefined); cursor >= 0;) {
         const key = table.keyAt(cursor) as LuaValue;
         const result = firstResult(host.call(fn, key, table.valueAt(cursor)));
         if (result !== undefined) return result;
@@ -194,7 +194,7 @@ function makeForeach(host: LuaHost): DualFormBuiltin {
     *generator(...args): LuaGenerator {
       const table = checkTable(1, args[0], args.length);
       const fn = checkFunction(2, args[1], args.length);
-      for (let cursor = table.nextCursor(undefined); cursor >= 0; ) {
+      for (let cursor = table.nextCursor(undefined); cursor >= 0;) {
         const key = table.keyAt(cursor) as LuaValue;
         const result = firstResult(yield* host.callGenerator(fn, key, table.valueAt(cursor)));
         if (result !== undefined) return result;

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DOUBLE_FORMAT, parseBinaryFloat } from '../../../src/base/number/binary-float.ts';
 
 describe('parseBinaryFloat', () => {
-  it('rounds a decimal to the nearest double, like Number()', () => {
+  it('rounds a decimal to the nearest double, like Number()', async () => {
     const finite = fc.double({ noNaN: true, noDefaultInfinity: true, min: 1e-290 });
-    fc.assert(
+    await fc.assert(
       fc.property(finite, fc.nat(), (value, more) => {
         const text = value.toExponential(17).replace('e', `${more}e`);
         const parsed = parseBinaryFloat(text, DOUBLE_FORMAT);

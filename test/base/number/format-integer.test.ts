@@ -1,13 +1,13 @@
 import assert from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { it } from 'vitest';
 import { formatInteger } from '../../../src/base/number/format-integer.ts';
 
-it('formats any number as String does', () => {
+it('formats any number as String does', async () => {
   const nearRound = fc
     .tuple(fc.nat(90_071_992), fc.integer({ min: -2, max: 2 }))
     .map(([high, low]) => high * 1e8 + low);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(nearRound, fc.maxSafeInteger(), fc.double()), (value) =>
       assert.equal(formatInteger(value), String(value)),
     ),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { formatGFast } from '../../../src/base/number/g-format.ts';
 import { formatGeneral } from '../../../src/base/number/number.ts';
@@ -10,9 +10,9 @@ const anyDouble = fc.oneof(
   fc.tuple(fc.integer(), fc.integer({ min: 0, max: 40 })).map(([n, power]) => n / 2 ** power),
 );
 
-it('the %g fast path returns the same digits as the general algorithm, or undefined', () => {
+it('the %g fast path returns the same digits as the general algorithm, or undefined', async () => {
   let given = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyDouble, fc.integer({ min: 1, max: 17 }), (value, precision) => {
       const text = formatGFast(value, precision);
       if (text === undefined) return;

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
 import {
@@ -9,6 +9,7 @@ import {
   parseDouble,
   parseInt64,
 } from '../../../src/base/number/number.ts';
+import { sampleOf } from '../../support/property.ts';
 import { quickRuns } from '../../support/quick-sample.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
 
@@ -40,9 +41,9 @@ describe('parseInt64', () => {
     expect(parseInt64(bytes(text))).toBe(expected);
   });
 
-  it('round-trips any 64-bit integer', () => {
+  it('round-trips any 64-bit integer', async () => {
     const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
-    fc.assert(fc.property(int64, (value) => BigInt(parseInt64(bytes(`${value}`)) ?? 'none') === value));
+    await fc.assert(fc.property(int64, (value) => BigInt(parseInt64(bytes(`${value}`)) ?? 'none') === value));
   });
 });
 
@@ -96,10 +97,10 @@ describe.skipIf(!oracleAvailable)("parseDouble and redis-server's score parser (
   });
 });
 
-it('parseDouble rounds a decimal to the nearest double, however many digits it has', () => {
+it('parseDouble rounds a decimal to the nearest double, however many digits it has', async () => {
   const digits = fc.string({ unit: fc.constantFrom(...'0123456789'), maxLength: 12 });
   const decimals = fc.tuple(fc.constantFrom('', '-', '+'), digits, fc.constantFrom('', '.'), digits);
-  fc.assert(
+  await fc.assert(
     fc.property(decimals, ([sign, whole, point, fraction]) => {
       const text = `${sign}${whole}${point}${fraction}`;
       const isNumber = whole !== '' || fraction !== '';
@@ -163,7 +164,7 @@ describe.skipIf(lua.status !== 0)("doubles are formatted like lua5.1's string.fo
   ];
 
   it.each(rows)('gives the same output as lua5.1 for random doubles in the format %s', (spec, print) => {
-    const values = fc.sample(anyDouble, { seed: 7, numRuns: quickRuns(2000) });
+    const values = sampleOf(anyDouble, { seed: 7, numRuns: quickRuns(2000) });
     const program = `for l in io.lines() do print(string.format('${spec}', tonumber(l))) end`;
     const input = values.map((value) => (Object.is(value, -0) ? '-0' : String(value))).join('\n');
     const theirs = spawnSync('lua5.1', ['-e', program], { input, maxBuffer: 2 ** 26 }).stdout.toString();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatShortest } from '../../../src/base/number/shortest-double.ts';
 import { isInstalled, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
@@ -30,8 +30,8 @@ describe('formatShortest, the double format since Redis 7.2', () => {
   });
 });
 
-it('returns a string that parses back to the same double', () => {
-  fc.assert(
+it('returns a string that parses back to the same double', async () => {
+  await fc.assert(
     fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (value) => {
       expect(Number(formatShortest(value))).toBe(value);
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { formatG } from '../../../src/base/number/number.ts';
 import { writeGFast } from '../../../src/base/number/write-number.ts';
@@ -9,10 +9,10 @@ const anyDouble = fc.oneof(
   fc.tuple(fc.integer(), fc.integer({ min: 0, max: 40 })).map(([n, power]) => n / 2 ** power),
 );
 
-it('writeGFast writes a double into a buffer with the same digits as formatG, or returns undefined', () => {
+it('writeGFast writes a double into a buffer with the same digits as formatG, or returns undefined', async () => {
   const out = Buffer.alloc(40);
   let written = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyDouble, fc.integer({ min: 1, max: 17 }), (value, precision) => {
       const end = writeGFast(out, 3, value, precision);
       if (end === undefined) return;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes, toText } from '../../../src/base/bytes.ts';
 import { decodeFieldName, encodeFieldName } from '../../../src/base/plain/field-name.ts';
@@ -6,8 +6,8 @@ import { Engine } from '../../../src/index.ts';
 import { codePoint } from '../../support/code-point.ts';
 
 describe('hash field names as object keys', () => {
-  it('decode as UTF-8, and round-trip to the same bytes even if they are invalid UTF-8', () => {
-    fc.assert(
+  it('decode as UTF-8, and round-trip to the same bytes even if they are invalid UTF-8', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string({ unit: codePoint }), fc.uint8Array()), (value) => {
         const name = bytes(Buffer.from(value as string).toString('latin1'));
         if (typeof value === 'string') expect(decodeFieldName(name)).toBe(toText(name));

@@ -1,6 +1,6 @@
 /** Compares bit counting and searching with a naive implementation. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { it } from 'vitest';
 import { countBits, findBit } from '../../../src/base/structs/bit-set.ts';
 
@@ -20,8 +20,8 @@ const bytes = fc
 const bitAt = (content: Uint8Array, bit: number): number =>
   ((content[Math.floor(bit / 8)] ?? 0) >> (7 - (bit % 8))) & 1;
 
-it('counts and finds bits like a naive bit-by-bit implementation', () => {
-  fc.assert(
+it('counts and finds bits like a naive bit-by-bit implementation', async () => {
+  await fc.assert(
     fc.property(bytes, fc.nat(), fc.nat(), (content, a, b) => {
       const length = content.length * 8;
       const first = length === 0 ? 0 : a % length;

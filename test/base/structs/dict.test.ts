@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
 import { Dict } from '../../../src/base/structs/dict.ts';
@@ -7,9 +7,9 @@ import { Dict } from '../../../src/base/structs/dict.ts';
 const name = (i: number): ByteString => bytes(`field-${i}`);
 
 describe('Dict', () => {
-  it('matches a Map after any sequence of writes', () => {
+  it('matches a Map after any sequence of writes', async () => {
     const step = fc.tuple(fc.nat(60), fc.integer(), fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300, size: 'max' }), (steps) => {
         const dict = new Dict<number>(5);
         const map = new Map<ByteString, number>();
@@ -29,10 +29,10 @@ describe('Dict', () => {
     );
   });
 
-  it('scan returns every key that exists throughout, despite insertions and deletions between calls', () => {
+  it('scan returns every key that exists throughout, despite insertions and deletions between calls', async () => {
     const change = fc.tuple(fc.nat(79), fc.boolean());
     const call = fc.tuple(fc.integer({ min: 1, max: 12 }), fc.array(change, { maxLength: 12 }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat(80),
         fc.array(call, { minLength: 1, maxLength: 60, size: 'max' }),
@@ -111,9 +111,9 @@ describe('Dict', () => {
     expect(dict.get(name(1))).toEqual([1]);
   });
 
-  it('removeKeepingOrder preserves insertion order and lookups at every size', () => {
+  it('removeKeepingOrder preserves insertion order and lookups at every size', async () => {
     const step = fc.tuple(fc.nat(60), fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300, size: 'max' }), (steps) => {
         const dict = new Dict<string>(5);
         const map = new Map<ByteString, string>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ExpiryHeap } from '../../../src/base/structs/expiry-heap.ts';
 import { quickRuns } from '../../support/quick-sample.ts';
@@ -14,13 +14,13 @@ function expectSame(heap: ExpiryHeap, model: Map<number, number>): void {
 }
 
 describe('ExpiryHeap', () => {
-  it('matches a Map of expiry times after any sequence of writes', () => {
+  it('matches a Map of expiry times after any sequence of writes', async () => {
     const step = fc.record({
       kind: fc.constantFrom('set', 'set', 'remove', 'move'),
       slot: fc.nat(60),
       to: fc.nat(60),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
         const heap = new ExpiryHeap();
         const model = new Map<number, number>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, test } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
 import { compileGlob } from '../../../src/base/structs/glob.ts';
@@ -146,7 +146,7 @@ describe.skipIf(!oracleAvailable)('compileGlob and KEYS (needs redis-server)', (
       { minLength: 20, maxLength: 40 },
     );
     await fc.assert(
-      fc.asyncProperty(patterns, async (some) => {
+      fc.property(patterns, async (some) => {
         const replies = await connection.pipeline(some.map((pattern) => ['KEYS', pattern]));
         for (const [i, pattern] of some.entries()) {
           expect([pattern, canonicalizeReply(replies[i]!, 'unordered')]).toEqual([

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicalInt, IntSet, type WideInt } from '../../../src/base/structs/int-set.ts';
 
@@ -21,8 +21,8 @@ const wide: fc.Arbitrary<WideInt> = fc.oneof(
 );
 
 describe('IntSet', () => {
-  it('matches a sorted array of bigints after any sequence of writes', () => {
-    fc.assert(
+  it('matches a sorted array of bigints after any sequence of writes', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(wide, fc.boolean()), { maxLength: 120, size: 'max' }), (steps) => {
         const set = new IntSet();
         const model = new Set<bigint>();

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
 import { KeySet } from '../../../src/base/structs/key-set.ts';
@@ -7,8 +7,8 @@ import { KeySet } from '../../../src/base/structs/key-set.ts';
 const name = (i: number): ByteString => bytes(`m${i}`);
 
 describe('KeySet', () => {
-  it('matches a Set after any sequence of writes', () => {
-    fc.assert(
+  it('matches a Set after any sequence of writes', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(40), fc.boolean()), { maxLength: 200, size: 'max' }), (steps) => {
         const set = new KeySet(2);
         const model = new Set<ByteString>();

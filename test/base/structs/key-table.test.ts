@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
 import { KeyTable } from '../../../src/base/structs/key-table.ts';
@@ -27,10 +27,10 @@ function expectSame(table: KeyTable, model: Pick<Model, 'keys'>, universe: reado
 }
 
 describe('KeyTable', () => {
-  it('matches an array after any sequence of additions and removals, at every size', () => {
+  it('matches an array after any sequence of additions and removals, at every size', async () => {
     const universe = names(120);
     const step = fc.tuple(fc.nat(119), fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.array(step, { maxLength: 400, size: 'max' }), (seed, steps) => {
         const table = new KeyTable(seed);
         const model = new Model();
@@ -52,14 +52,14 @@ describe('KeyTable', () => {
     );
   });
 
-  it('returns correct slots after keys were prefetched', () => {
+  it('returns correct slots after keys were prefetched', async () => {
     const universe = names(60);
     const key = fc.constantFrom(...universe);
     const step = fc.tuple(
       fc.array(key, { maxLength: 6 }),
       fc.array(fc.tuple(key, fc.boolean()), { maxLength: 8 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.array(step, { maxLength: 60, size: 'max' }), (seed, steps) => {
         const table = new KeyTable(seed);
         const model = new Model();
@@ -107,11 +107,11 @@ describe('KeyTable', () => {
     assert.equal(table.add(bytes('again')), 0);
   });
 
-  it('adds a batch of keys, stopping at the first one that already exists', () => {
+  it('adds a batch of keys, stopping at the first one that already exists', async () => {
     const universe = names(3000);
     const index = fc.nat(universe.length - 1);
     const batches = fc.array(fc.tuple(index, fc.nat(400), index), { maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.constantFrom(0, 5, 100, 5000), batches, (seed, expected, steps) => {
         const table = new KeyTable(seed);
         table.reserve(expected);

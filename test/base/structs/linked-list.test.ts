@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Link, LinkedList } from '../../../src/base/structs/linked-list.ts';
 
-it('LinkedList keeps its values in insertion order, like a Map, after any additions and removals', () => {
-  fc.assert(
+it('LinkedList keeps its values in insertion order, like a Map, after any additions and removals', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(5), { maxLength: 40 }), (toggled) => {
       const list = new LinkedList<number>();
       const links = new Map<number, Link<number>>();

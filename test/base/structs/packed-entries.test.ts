@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type ByteString, bytes, EMPTY } from '../../../src/base/bytes.ts';
 import { PackedEntries, type StreamEntry } from '../../../src/base/structs/packed-entries.ts';
@@ -37,8 +37,8 @@ function inOrder(
   return parts.map((part) => ({ id: { ms: (ms += part.step + 1), seq: part.seq }, fields: part.fields }));
 }
 
-it('packed stream entries can be read back, found by ID, iterated in both directions and deleted', () => {
-  fc.assert(
+it('packed stream entries can be read back, found by ID, iterated in both directions and deleted', async () => {
+  await fc.assert(
     fc.property(entries, fc.nat(), fc.nat(), (parts, a, b) => {
       const given = inOrder(parts);
       const packed = PackedEntries.of(given, NAMES) as PackedEntries;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes, compareBytes } from '../../../src/base/bytes.ts';
 import { RankedTree } from '../../../src/base/structs/ranked-tree.ts';
@@ -90,8 +90,8 @@ const step = fc.record({
 });
 
 describe('RankedTree', () => {
-  it('matches a sorted array in order, links and counts after any sequence of writes', () => {
-    fc.assert(
+  it('matches a sorted array in order, links and counts after any sequence of writes', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
         const pair = new TreeWithModel();
         for (const { kind, pick, other, score } of steps) {
@@ -153,8 +153,8 @@ describe('RankedTree', () => {
     );
   });
 
-  it('counts the entries below a score, or before a score and member', () => {
-    fc.assert(
+  it('counts the entries below a score, or before a score and member', async () => {
+    await fc.assert(
       fc.property(
         fc.array(scoreOf, { maxLength: 300, size: 'max' }),
         scoreOf,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Ring } from '../../../src/base/structs/ring.ts';
 
@@ -78,8 +78,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 describe('Ring', () => {
-  it('matches an array after any sequence of operations', () => {
-    fc.assert(
+  it('matches an array after any sequence of operations', async () => {
+    await fc.assert(
       fc.property(
         fc.array(step, { maxLength: 120, size: 'max' }),
         position,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   canonicalUint64,
@@ -21,8 +21,8 @@ const anyId = fc.tuple(idPart, idPart).map(([ms, seq]) => streamId(ms, seq));
 const toUint128 = (id: StreamId): bigint => (BigInt(id.ms) << 64n) | BigInt(id.seq);
 
 describe('StreamId', () => {
-  it('is ordered like the equivalent 128-bit integer', () => {
-    fc.assert(
+  it('is ordered like the equivalent 128-bit integer', async () => {
+    await fc.assert(
       fc.property(anyId, anyId, (a, b) => {
         const [x, y] = [toUint128(a), toUint128(b)];
         expect(compareStreamIds(a, b)).toBe(x < y ? -1 : x > y ? 1 : 0);
@@ -30,8 +30,8 @@ describe('StreamId', () => {
     );
   });
 
-  it('has a canonical successor and predecessor, except for the largest and smallest IDs', () => {
-    fc.assert(
+  it('has a canonical successor and predecessor, except for the largest and smallest IDs', async () => {
+    await fc.assert(
       fc.property(anyId, (id) => {
         const next = nextStreamId(id);
         const previous = previousStreamId(id);

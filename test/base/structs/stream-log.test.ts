@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
 import {
@@ -37,8 +37,8 @@ const step = fc.record({
 });
 
 describe('StreamLog', () => {
-  it('matches a sorted array after any sequence of appends, deletions and exact trims', () => {
-    fc.assert(
+  it('matches a sorted array after any sequence of appends, deletions and exact trims', async () => {
+    await fc.assert(
       fc.property(
         fc.array(step, { maxLength: 120, size: 'max' }),
         fc.nat(120),
@@ -202,7 +202,7 @@ describe.skipIf(!oracleAvailable)('StreamLog and XTRIM ~ (needs redis-server)', 
       jump,
     });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 60, max: 600 }),
         fc.array(added, { minLength: 30, maxLength: 120, size: 'max' }),
         async (maxChunkBytes, entries) => {
@@ -238,38 +238,35 @@ describe.skipIf(!oracleAvailable)('StreamLog and XTRIM ~ (needs redis-server)', 
     await connection.call('CONFIG', 'SET', 'stream-node-max-entries', `${limits.maxChunkEntries}`);
     await connection.call('CONFIG', 'SET', 'stream-node-max-bytes', `${limits.maxChunkBytes}`);
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(operation, { minLength: 50, maxLength: 250, size: 'max' }),
-        async (operations) => {
-          const log = new StreamLog(limits);
-          const ids: StreamId[] = [];
-          const commands: string[][] = [['DEL', 's']];
-          const expected: string[] = [];
-          let [ms, seq] = [5_000, 0];
-          for (const { kind, fields = [], jump = 0, pick = 0 } of operations) {
-            const id = ids[pick % Math.max(1, ids.length)] ?? MIN_STREAM_ID;
-            if (kind === 'add') {
-              [ms, seq] = jump === 0 ? [ms, seq + 1] : [ms + jump, 0];
-              ids.push(streamId(ms, seq));
-              log.append(streamId(ms, seq), fields.map(bytes));
-              commands.push(['XADD', 's', `${ms}-${seq}`, ...fields]);
-              expected.push('added');
-            } else if (kind === 'delete') {
-              commands.push(['XDEL', 's', `${id.ms}-${id.seq}`]);
-              expected.push(`:${log.delete(id) ? 1 : 0}\r\n`);
-            } else if (kind === 'length') {
-              commands.push(['XTRIM', 's', 'MAXLEN', '~', `${pick}`, 'LIMIT', '0']);
-              expected.push(`:${log.trimToLength(pick, { approximate: true })}\r\n`);
-            } else {
-              commands.push(['XTRIM', 's', 'MINID', '~', `${id.ms}-${id.seq}`, 'LIMIT', '0']);
-              expected.push(`:${log.trimBefore(id, { approximate: true })}\r\n`);
-            }
+      fc.property(fc.array(operation, { minLength: 50, maxLength: 250, size: 'max' }), async (operations) => {
+        const log = new StreamLog(limits);
+        const ids: StreamId[] = [];
+        const commands: string[][] = [['DEL', 's']];
+        const expected: string[] = [];
+        let [ms, seq] = [5_000, 0];
+        for (const { kind, fields = [], jump = 0, pick = 0 } of operations) {
+          const id = ids[pick % Math.max(1, ids.length)] ?? MIN_STREAM_ID;
+          if (kind === 'add') {
+            [ms, seq] = jump === 0 ? [ms, seq + 1] : [ms + jump, 0];
+            ids.push(streamId(ms, seq));
+            log.append(streamId(ms, seq), fields.map(bytes));
+            commands.push(['XADD', 's', `${ms}-${seq}`, ...fields]);
+            expected.push('added');
+          } else if (kind === 'delete') {
+            commands.push(['XDEL', 's', `${id.ms}-${id.seq}`]);
+            expected.push(`:${log.delete(id) ? 1 : 0}\r\n`);
+          } else if (kind === 'length') {
+            commands.push(['XTRIM', 's', 'MAXLEN', '~', `${pick}`, 'LIMIT', '0']);
+            expected.push(`:${log.trimToLength(pick, { approximate: true })}\r\n`);
+          } else {
+            commands.push(['XTRIM', 's', 'MINID', '~', `${id.ms}-${id.seq}`, 'LIMIT', '0']);
+            expected.push(`:${log.trimBefore(id, { approximate: true })}\r\n`);
           }
-          const replies = (await connection.pipeline(commands)).slice(1);
-          expect(replies.map((reply) => (reply.startsWith('$') ? 'added' : reply))).toEqual(expected);
-          expect(await connection.call('XLEN', 's')).toBe(`:${log.size}\r\n`);
-        },
-      ),
+        }
+        const replies = (await connection.pipeline(commands)).slice(1);
+        expect(replies.map((reply) => (reply.startsWith('$') ? 'added' : reply))).toEqual(expected);
+        expect(await connection.call('XLEN', 's')).toBe(`:${log.size}\r\n`);
+      }),
       { numRuns: 25 },
     );
   });

@@ -3,7 +3,7 @@
  * contents exactly once.
  */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
 import { Dict } from '../../../src/base/structs/dict.ts';
@@ -34,8 +34,8 @@ function interleave(
 }
 
 describe('iterating over a collection in several steps, while it is modified between the steps', () => {
-  it('visits each initial entry of a Dict exactly once', () => {
-    fc.assert(
+  it('visits each initial entry of a Dict exactly once', async () => {
+    await fc.assert(
       fc.property(run, ({ size, changes }) => {
         const dict = new Dict<number>();
         for (let i = 0; i < size; i++) dict.set(bytes(`k${i}`), i);
@@ -56,8 +56,8 @@ describe('iterating over a collection in several steps, while it is modified bet
     );
   });
 
-  it('visits each initial member of a set exactly once', () => {
-    fc.assert(
+  it('visits each initial member of a set exactly once', async () => {
+    await fc.assert(
       fc.property(run, ({ size, changes }) => {
         const set = new KeySet();
         for (let i = 0; i < size; i++) set.add(bytes(`k${i}`));
@@ -77,8 +77,8 @@ describe('iterating over a collection in several steps, while it is modified bet
     );
   });
 
-  it('visits the initial values of a ring in order', () => {
-    fc.assert(
+  it('visits the initial values of a ring in order', async () => {
+    await fc.assert(
       fc.property(run, ({ size, changes }) => {
         const ring = Ring.from(Array.from({ length: size }, (_, i) => i));
         const before = ring.slice();
@@ -106,8 +106,8 @@ describe('iterating over a collection in several steps, while it is modified bet
     );
   });
 
-  it('visits each initial entry of a sorted set exactly once', () => {
-    fc.assert(
+  it('visits each initial entry of a sorted set exactly once', async () => {
+    await fc.assert(
       fc.property(run, ({ size, changes }) => {
         const set = new ZSetTree();
         for (let i = 0; i < size; i++) set.upsert(i % 7, bytes(`k${i}`));

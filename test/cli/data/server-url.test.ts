@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseServerUrl } from '../../../src/cli/data/server-url.ts';
 
@@ -33,9 +33,9 @@ describe('parseServerUrl', () => {
     expect(refused).not.toThrow(/secret/);
   });
 
-  it('decodes any percent-encoded user name and password', () => {
+  it('decodes any percent-encoded user name and password', async () => {
     const credential = fc.string({ minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(credential, credential, (user, password) => {
         const [first, second] = [user, password].map(encodeURIComponent);
         expect(parseServerUrl(`redis://${first}:${second}@db/2`)).toMatchObject({ user, password, db: '2' });
@@ -43,8 +43,8 @@ describe('parseServerUrl', () => {
     );
   });
 
-  it('never includes the password in its error, whatever text surrounds it', () => {
-    fc.assert(
+  it('never includes the password in its error, whatever text surrounds it', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.string(), (before, after) => {
         try {
           parseServerUrl(`${before}:hunter22@${after}`);

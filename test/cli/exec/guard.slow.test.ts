@@ -24,9 +24,7 @@ afterAll(async () => {
 });
 
 const BLOCKED = `tidelock blocked a Redis command to localhost:${port}`;
-const PERMISSION = process.allowedNodeEnvironmentFlags.has('--permission')
-  ? '--permission'
-  : '--experimental-permission';
+const PERMISSION = ['--permission', '--allow-net'];
 const ENVIRONMENT = {
   TIDELOCK_LOCAL_PORT: `${port}`,
   TIDELOCK_PASSTHROUGH: '',
@@ -66,11 +64,11 @@ describe.concurrent('a command that runs tests', () => {
 
   it.each<[string, () => string[]]>([
     ['a child with its own environment', () => node(spawnChild(send('FLUSHALL')))],
-    ['a process with --permission', () => node(send('FLUSHALL'), PERMISSION)],
-    ['a child with --permission', () => node(spawnChild(send('FLUSHALL'), PERMISSION))],
+    ['a process with --permission', () => node(send('FLUSHALL'), ...PERMISSION)],
+    ['a child with --permission', () => node(spawnChild(send('FLUSHALL'), ...PERMISSION))],
     [
       'a child with its own environment, of a process with --permission',
-      () => node(spawnChild(send('FLUSHALL')), PERMISSION, '--allow-child-process'),
+      () => node(spawnChild(send('FLUSHALL')), ...PERMISSION, '--allow-child-process'),
     ],
     [
       'a worker thread with its own environment',
@@ -92,7 +90,7 @@ describe.concurrent('a command that runs tests', () => {
     expect((await run(['exec', ...args()])).stdout).toBe('blocked\n');
   });
 
-  it.skipIf(IS_WINDOWS).each(['NODE_OPTIONS=--no-warnings node', `node ${PERMISSION}`])(
+  it.skipIf(IS_WINDOWS).each(['NODE_OPTIONS=--no-warnings node', `node ${PERMISSION.join(' ')}`])(
     'guards a script that runs %s',
     async (start) => {
       const args = ['exec', 'sh', '-c', `${start} -e "$0"`, send('FLUSHALL')];

@@ -144,10 +144,7 @@ describe('--redirect', () => {
   });
 
   it("still runs a child that isn't allowed to load the hook", async () => {
-    const flag = process.allowedNodeEnvironmentFlags.has('--permission')
-      ? '--permission'
-      : '--experimental-permission';
-    const body = `console.log(require('child_process').spawnSync(process.execPath, ['${flag}', '-p', '1'], { env: {} }).status)`;
+    const body = `console.log(require('child_process').spawnSync(process.execPath, ['--permission', '-p', '1'], { env: {} }).status)`;
     expect((await run(['exec', '--redirect', ...node(body)])).stdout).toBe('0\n');
   });
 

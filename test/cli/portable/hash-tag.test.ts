@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
 import { hashTagOf } from '../../../src/base/cluster/hash-slot.ts';
@@ -62,7 +62,7 @@ it('says if there were too many keys to check them all', () => {
   expect(plan(calls.join(', ')).get(bytes('a:ann0'))).toEqual({ name: 'a:{ann0}', isPartlyChecked: true });
 });
 
-it('gives all keys of a call one tag, which consists of whole segments and contains the user', () => {
+it('gives all keys of a call one tag, which consists of whole segments and contains the user', async () => {
   const words = fc.array(fc.constantFrom('app', 'apps', 'job', '1207', '1208'), { maxLength: 2 });
   const key = fc.tuple(words, words).map(([before, after]) => [...before, '@', ...after].join(':'));
   const scripts = fc.array(fc.uniqueArray(key, { minLength: 2, maxLength: 3 }), {
@@ -70,7 +70,7 @@ it('gives all keys of a call one tag, which consists of whole segments and conta
     maxLength: 3,
   });
   let renamedCount = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(scripts, (templates) => {
       const names = plan(templates.map((keys) => keys.join(' ')).join('; '));
       for (const keys of templates) {

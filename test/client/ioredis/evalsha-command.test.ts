@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Command, Redis } from 'ioredis';
 import { Command as Command5, Redis as Redis5 } from 'ioredis5';
 import { Redis as Valkey, Command as ValkeyCommand } from 'iovalkey';
@@ -26,10 +26,10 @@ describe.each([
     expect(commandClassOf(makeClient())).toBe(Class);
   });
 
-  it('are encoded exactly as the client would encode them', () => {
+  it('are encoded exactly as the client would encode them', async () => {
     const evalsha = evalshaFactoryFor(Class as never);
     const argv = fc.array(fc.string({ unit: codePoint, maxLength: 12 }), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(argv, argv, fc.boolean(), (keys, args, isShared) => {
         const create = () =>
           evalsha(new ScriptCall(SCRIPT, keys, args), {}, { replyEncoding: 'utf8' }, isShared);

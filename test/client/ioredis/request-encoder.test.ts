@@ -1,10 +1,10 @@
 import assert from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Command } from 'ioredis';
 import { it } from 'vitest';
 import { RequestEncoder } from '../../../src/client/ioredis/request-encoder.ts';
 
-it('encodes each of a series of similar requests as ioredis does', () => {
+it('encodes each of a series of similar requests as ioredis does', async () => {
   const argument = fc.constantFrom('', 'a', 'a', 'a', 'bc', 'é', 'x'.repeat(300));
   const request = fc
     .constantFrom(1, 4, 4, 25)
@@ -14,5 +14,5 @@ it('encodes each of a series of similar requests as ioredis does', () => {
     for (const args of requests)
       assert.equal(encoder.encode(args), new Command('evalsha', args).toWritable({}));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -1,5 +1,5 @@
 /** Tests that several engines in one process, as in any test suite, do not affect each other. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 import { quickRuns } from '../../support/quick-sample.ts';
@@ -49,9 +49,9 @@ function answer(engine: Engine, call: number): string {
 const make = (): Engine => new Engine({ clock: 'manual' });
 
 describe('several engines with interleaved calls', () => {
-  it('each return the same replies as when running alone', () => {
+  it('each return the same replies as when running alone', async () => {
     const turns = fc.array(fc.tuple(fc.nat(2), fc.nat(CALLS.length - 1)), { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(turns, (calls) => {
         const together = [make(), make(), make()];
         const answers = calls.map(([which, call]) => answer(together[which]!, call));

@@ -1,5 +1,5 @@
 /** Combinators for the request grammar: literals, sequences, optional parts, repetition and choice. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ReplyOrdering } from '../../support/commands/canonical.ts';
 
 export type Arguments = fc.Arbitrary<readonly string[]>;

@@ -2,10 +2,11 @@
  * The command fuzzer. Runs request sequences on tidelock and on redis-server, and compares every reply and the final
  * state (types, encodings, expiry and value digests). A failing sequence is shrunk to a few requests.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { canonicalizeReply } from '../../support/commands/canonical.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
+import { checkProperty } from '../../support/property.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 import { FUZZ_KEYS, type FuzzRequest, fuzzRequest } from './grammar.ts';
 import { RESET_REQUESTS } from './server-grammar.ts';
@@ -40,7 +41,7 @@ const STATE: readonly (readonly string[])[] = [
 export async function fuzzCommands(options: CommandFuzzOptions): Promise<CommandFuzzResult> {
   const theirs = await RawConnection.connect(options.port, 20_000);
   let requests = 0;
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(fuzzRequest, { minLength: 5, maxLength: SEQUENCE_LENGTH, size: 'max' }),
     fc.constantFrom(2 as const, 3 as const),
     async (sequence, resp) => {
@@ -51,7 +52,7 @@ export async function fuzzCommands(options: CommandFuzzOptions): Promise<Command
   const untilMs = performance.now() + options.budgetMs;
   try {
     for (let seed = options.seed; requests < options.requests && performance.now() < untilMs; seed++) {
-      const details = await fc.check(property, { seed, numRuns: RUNS_PER_BATCH });
+      const details = await checkProperty(property, { seed, numRuns: RUNS_PER_BATCH });
       if (details.failed) return { requests, difference: report(details) };
     }
     return { requests, difference: undefined };

@@ -2,7 +2,7 @@
  * The grammar for FUNCTION and FCALL. Each library registers one function whose name may collide and one with a unique
  * name, because the server reports a random one if two names collide.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bytes } from '../../../src/base/bytes.ts';
 import { writeLibraries } from '../../../src/embedded/rdb/file/function-payload.ts';
 import { lit, opt, pick, type Rule, seq, some } from './combinators.ts';

@@ -2,7 +2,7 @@
  * The grammar of the command fuzzer: requests from all command families over a few keys, with mostly valid arguments.
  * Most are generated from the syntax in the command table.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { commandTable } from '../../../src/embedded/commands/table.ts';
 import { includesFeature, type Release } from '../../../src/embedded/compat/release.ts';
 import { FLAGS } from '../../../src/embedded/core/command/command.ts';

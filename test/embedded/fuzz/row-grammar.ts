@@ -1,5 +1,5 @@
 /** Generates mostly valid requests for any command from its syntax in the command table. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Command } from '../../../src/embedded/core/command/command.ts';
 import { type Argument, parseSyntax } from '../../../src/embedded/core/command/syntax.ts';
 import { type Arguments, lit, opt, pick, seq, some } from './combinators.ts';

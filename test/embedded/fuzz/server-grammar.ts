@@ -1,5 +1,5 @@
 /** Grammar rules for server commands: users, clients, parameters, and queries about keys and time. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { lit, opt, pick, type Rule, seq, some } from './combinators.ts';
 
 const key = fc.constantFrom('a', 'b', 'c', 'd', 'e');

@@ -8,7 +8,7 @@ import { deepStrictEqual, match, ok, strictEqual } from 'node:assert';
 import { argv } from 'node:process';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bytes } from '../../../src/base/bytes.ts';
 import { ErrorReply } from '../../../src/base/reply.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
@@ -81,9 +81,9 @@ const paths = fc.property(
 );
 
 /** @throws with the smallest input found that breaks a property */
-export function fuzzJson(seed: number, numRuns: number): void {
-  fc.assert(documents, { seed, numRuns });
-  fc.assert(paths, { seed, numRuns });
+export async function fuzzJson(seed: number, numRuns: number): Promise<void> {
+  await fc.assert(documents, { seed, numRuns });
+  await fc.assert(paths, { seed, numRuns });
 }
 
 if (import.meta.url === pathToFileURL(argv[1] ?? '').href) {
@@ -91,7 +91,7 @@ if (import.meta.url === pathToFileURL(argv[1] ?? '').href) {
   const first = Number(values.seed ?? SEED);
   const end = Date.now() + Number(values.seconds ?? 60) * 1000;
   let rounds = 0;
-  while (Date.now() < end) fuzzJson(first + rounds++, 1000);
+  while (Date.now() < end) await fuzzJson(first + rounds++, 1000);
   console.log(`seed ${first}: ${rounds * 1000} documents and as many paths, no failure`);
   process.exit(0);
 }

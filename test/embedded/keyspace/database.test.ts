@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
 import { ManualWorld } from '../../../src/base/world.ts';
@@ -173,8 +173,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 describe('Database', () => {
-  it('matches a Map model with expiry times after any sequence of operations', () => {
-    fc.assert(
+  it('matches a Map model with expiry times after any sequence of operations', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 150 }), (steps) => {
         const pair = new DatabaseAndModel();
         for (const each of steps) each(pair);
@@ -190,12 +190,12 @@ describe('Database', () => {
     );
   });
 
-  it('a scan returns every existing key while other keys are added, deleted and expired', () => {
+  it('a scan returns every existing key while other keys are added, deleted and expired', async () => {
     const change = fc.tuple(fc.constantFrom('add', 'delete', 'expire'), fc.nat(60));
     const rounds = fc.array(fc.tuple(fc.integer({ min: 1, max: 9 }), fc.array(change, { maxLength: 6 })), {
       minLength: 1,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(60), rounds, (stays, calls) => {
         const pair = new DatabaseAndModel();
         for (let i = 0; i < 60; i++) pair.db.put(bytes(`go${i}`), i);

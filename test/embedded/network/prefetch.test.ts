@@ -2,7 +2,7 @@
  * Tests pipelines on large collections and databases, where keys and members are prefetched. Each reply must match
  * redis-server, whatever earlier requests removed or moved.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
@@ -75,7 +75,7 @@ describe.skipIf(!oracleAvailable)(
 
     it('return the same replies as redis-server', async () => {
       await fc.assert(
-        fc.asyncProperty(pipeline, async (requests) => {
+        fc.property(pipeline, async (requests) => {
           const [ours, theirs] = await Promise.all(clients.map((client) => client.pipeline(requests)));
           expect(ours).toEqual(theirs);
         }),

@@ -134,7 +134,7 @@ describe('the AOF', () => {
   it('is synced once a snapshot has finished, if no-appendfsync-on-rewrite has delayed that', async () => {
     const { engine, disk, snapshots } = await startWithSnapshot({ appendonly: true });
     engine.call('CONFIG', 'SET', 'no-appendfsync-on-rewrite', 'yes');
-    const { promise: isSent, resolve: finishSending } = withResolvers();
+    const { promise: isSent, resolve: finishSending } = Promise.withResolvers<void>();
     const streamed = snapshots.streamSnapshot({ ...TO_REDIS, onChunk: () => isSent });
     engine.call('SET', 'k', 'new');
     engine.clock.advance(3000);
@@ -158,12 +158,6 @@ describe('the AOF', () => {
     expect(await reopen(disk, (reopened) => reopened.call('GET', 'k'))).toBe('new');
   });
 });
-
-function withResolvers(): { promise: Promise<void>; resolve: () => void } {
-  let resolve = () => {};
-  const promise = new Promise<void>((settle) => (resolve = settle));
-  return { promise, resolve };
-}
 
 it('SHUTDOWN leaves a snapshot alone that is up to date', async () => {
   const dir = createTemporaryDirectory();

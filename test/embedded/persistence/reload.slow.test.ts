@@ -1,5 +1,5 @@
 /** Tests that data created by any commands is unchanged after it is saved and reloaded. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
@@ -11,9 +11,9 @@ import { FUZZ_KEYS, fuzzRequest } from '../fuzz/grammar.ts';
 const STATE_QUERIES = [['TYPE'], ['PEXPIRETIME'], ['DEBUG', 'DIGEST-VALUE'], ['XINFO', 'STREAM']];
 
 describe('any sequence of commands', () => {
-  it(`leaves data that survives DEBUG RELOAD (SEED=${SEED})`, () => {
+  it(`leaves data that survives DEBUG RELOAD (SEED=${SEED})`, async () => {
     const sequence = fc.array(fuzzRequest, { minLength: 20, maxLength: 120, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(sequence, (requests) => {
         const engine = new Engine({ clock: 'manual' });
         const ours = new EngineConnection(engine);

@@ -1,5 +1,5 @@
 /** Inputs for compression. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Text with short-range and long-range repetition, like source code and documents. */
 export const repetitive = fc

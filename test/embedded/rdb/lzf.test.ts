@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decompressLzf, LzfCompressor } from '../../../src/embedded/rdb/lzf.ts';
 import { repetitive } from './compressible-input.ts';
 
 describe('LZF', () => {
-  it('round-trips any input', () => {
+  it('round-trips any input', async () => {
     const compressor = new LzfCompressor();
-    fc.assert(
+    await fc.assert(
       fc.property(repetitive, (input) => {
         const compressed = compressor.compress(input, input.length + 100);
         if (compressed === undefined) assert.equal(input.length, 0);
@@ -17,9 +17,9 @@ describe('LZF', () => {
     );
   });
 
-  it('produces the same output from a reused compressor as from a new one', () => {
+  it('produces the same output from a reused compressor as from a new one', async () => {
     const used = new LzfCompressor();
-    fc.assert(
+    await fc.assert(
       fc.property(repetitive, (input) => {
         expect(used.compress(input, 10_000)).toEqual(new LzfCompressor().compress(input, 10_000));
       }),
@@ -27,8 +27,8 @@ describe('LZF', () => {
     );
   });
 
-  it('returns undefined if the output would exceed the limit', () => {
-    fc.assert(
+  it('returns undefined if the output would exceed the limit', async () => {
+    await fc.assert(
       fc.property(repetitive, fc.nat(4000), (input, limit) => {
         const compressed = new LzfCompressor().compress(input, limit);
         if (compressed !== undefined) expect(compressed.length).toBeLessThanOrEqual(limit);
@@ -58,8 +58,8 @@ describe('LZF', () => {
     );
   });
 
-  it('never throws on random input', () => {
-    fc.assert(
+  it('never throws on random input', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(2000), (input, length) => {
         const output = decompressLzf(input, length);
         if (output !== undefined) expect(output.length).toBe(length);

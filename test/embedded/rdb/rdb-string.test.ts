@@ -1,5 +1,5 @@
 /** Tests that RDB strings are written as redis-server writes them, and that any bytes can be read safely. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes, fromBuffer } from '../../../src/base/bytes.ts';
 import { appendPayloadFooter, verifyPayload } from '../../../src/embedded/rdb/dump-payload.ts';
@@ -70,8 +70,8 @@ describe('RDB string encoding', () => {
     );
   });
 
-  it('throws only corruption errors on random bytes', () => {
-    fc.assert(
+  it('throws only corruption errors on random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (content) => {
         try {
           expect(typeof new RdbReader(Buffer.from(content)).readString()).toBe('string');
@@ -115,7 +115,7 @@ describe.skipIf(!oracleAvailable)('DUMP of a string (needs redis-server)', () =>
 
   it('matches redis-server byte for byte for compressible text', async () => {
     await fc.assert(
-      fc.asyncProperty(repetitive, (content) => expectSame(fromBuffer(content))),
+      fc.property(repetitive, (content) => expectSame(fromBuffer(content))),
       { numRuns: 300 },
     );
   });

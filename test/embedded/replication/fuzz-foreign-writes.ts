@@ -10,10 +10,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { commandTable } from '../../../src/embedded/commands/table.ts';
 import { FLAGS } from '../../../src/embedded/core/command/command.ts';
 import { AofFileError, Engine, RdbFileError } from '../../../src/index.ts';
+import { sampleOf } from '../../support/property.ts';
 import { RawConnection, requireOracle, type ServerName } from '../../support/redis/oracle.ts';
 import { fieldsOf, infoOf } from '../../support/replication/engines.ts';
 import { SEED } from '../../support/seed.ts';
@@ -130,7 +131,7 @@ export async function fuzzForeignWrites(
       await rewrite(master);
       replica.call('REPLICAOF', '127.0.0.1', port);
       await until('the replica to sync', () => infoOf(replica).master_link_status === 'up');
-      const writes = fc.sample(write, { seed: round, numRuns: WRITES_PER_ROUND });
+      const writes = sampleOf(write, { seed: round, numRuns: WRITES_PER_ROUND });
       await send(writes, port);
       const followed = await stateOfReplica(replica, master);
       // Compare with what the server wrote down: Redis 8.8 doesn't propagate XDELEX DELREF for a deleted entry.

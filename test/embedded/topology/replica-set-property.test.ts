@@ -1,5 +1,5 @@
 /** Property tests of a replica set under random faults. A manual clock makes hours pass instantly. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { CommandError, ReplicaSet } from '../../../src/index.ts';
 import { quickRuns } from '../../support/quick-sample.ts';
@@ -62,7 +62,7 @@ async function handOver({ master }: ReplicaSet): Promise<void> {
 
 it('after any sequence of faults, all servers converge and each election has one winner', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(event, { maxLength: 30 }), async (events) => {
+    fc.property(fc.array(event, { maxLength: 30 }), async (events) => {
       const group = await ReplicaSet.start({ replicas: NODES - 1, clock: 'manual', downAfterMs: 500 });
       const random = () => group.master.engine.core.world.random();
       const winners = new Map<number, unknown>();
@@ -95,7 +95,7 @@ it('after any sequence of faults, all servers converge and each election has one
 it('writes confirmed by WAIT survive the failure of the master', async () => {
   const lags = fc.tuple(fc.constantFrom(0, 50, 5000), fc.constantFrom(0, 50, 5000));
   await fc.assert(
-    fc.asyncProperty(lags, fc.array(fc.nat(100), { minLength: 1, maxLength: 10 }), async (each, pauses) => {
+    fc.property(lags, fc.array(fc.nat(100), { minLength: 1, maxLength: 10 }), async (each, pauses) => {
       const group = await ReplicaSet.start({ replicas: 2, clock: 'manual', downAfterMs: 500 });
       try {
         const { master, replicas } = group;

@@ -7,7 +7,7 @@
 import { deepStrictEqual, ok, strictEqual } from 'node:assert';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { JsonArray } from '../../../src/embedded/upstash/json-array.ts';
 import { RestError } from '../../../src/embedded/upstash/limit.ts';
 import { parseRequest } from '../../../src/embedded/upstash/request.ts';
@@ -87,7 +87,7 @@ export async function fuzzRequests({
 }): Promise<void> {
   await using engine = new Engine();
   const session = new RestSession(engine.core);
-  const property = fc.asyncProperty(body, target, fc.nat(40), async (body, target, sectionBytes) => {
+  const property = fc.property(body, target, fc.nat(40), async (body, target, sectionBytes) => {
     const value: unknown = undefinedIfThrows(SyntaxError, () =>
       JSON.parse(body.toString().replace(/^\uFEFF/, '')),
     );

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
 import { RequestDecoder } from '../../../src/embedded/wire/decoder.ts';
@@ -68,9 +68,9 @@ describe('lookAhead()', () => {
     expect(() => decoder.next()).toThrow('unauthenticated multibulk length');
   });
 
-  test('never drops or repeats a request when limits are toggled', () => {
-    fc.assert(
-      fc.property(argvs, fc.infiniteStream(fc.boolean()), (requests, restricted) => {
+  test('never drops or repeats a request when limits are toggled', async () => {
+    await fc.assert(
+      fc.property(argvs, fc.iterator(fc.boolean(), { minLength: Infinity }), (requests, restricted) => {
         const few = requests.map((argv) => argv.slice(0, 10));
         const decoder = decoderOf(few.map((argv) => request(...argv)).join(''));
         const found: ByteString[][] = [];
@@ -87,8 +87,8 @@ describe('lookAhead()', () => {
 });
 
 describe('decoding a request', () => {
-  test('round-trips an encoded request, wherever the stream is split', () => {
-    fc.assert(
+  test('round-trips an encoded request, wherever the stream is split', async () => {
+    await fc.assert(
       fc.property(argvs, fc.array(fc.nat()), (requests, cuts) => {
         const stream = requests.map((argv) => request(...argv)).join('');
         expect(decodeInPieces(cutAt(stream, cuts)).requests).toEqual(requests);
@@ -165,7 +165,7 @@ describe('decoding a stream', () => {
       expect(decodeInPieces(piecesOf(stream, size), () => true)).toEqual(expected);
   });
 
-  test('gives the same result as a simple reference parser on malformed input, however it is chunked', () => {
+  test('gives the same result as a simple reference parser on malformed input, however it is chunked', async () => {
     const token = fc.constantFrom(
       ...['*1', '*2', '*10', '*x', '*-1', '*0', '$0', '$1', '$3', '$10', '$-1', '$01', '\r\n', '\r', '\n'],
       ...[
@@ -187,7 +187,7 @@ describe('decoding a stream', () => {
       fc.array(token, { maxLength: 30 }).map((tokens) => tokens.join('')),
       binary,
     );
-    fc.assert(
+    await fc.assert(
       fc.property(hostile, fc.array(fc.nat()), fc.boolean(), (text, cuts, stops) => {
         assert.deepEqual(
           decodeInPieces(cutAt(text, cuts), () => stops),

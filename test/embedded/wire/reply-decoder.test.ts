@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
 import {
@@ -59,8 +59,8 @@ const { reply } = fc.letrec<{ reply: Reply }>((tie) => {
   };
 });
 
-test('round-trips any RESP3 reply, in chunks of any size', () => {
-  fc.assert(
+test('round-trips any RESP3 reply, in chunks of any size', async () => {
+  await fc.assert(
     fc.property(fc.array(reply, { maxLength: 5 }), fc.integer({ min: 1, max: 50 }), (replies, pieceBytes) => {
       expect(decoded(encoded(replies, 3), pieceBytes)).toEqual(replies);
     }),

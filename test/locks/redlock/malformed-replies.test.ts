@@ -1,7 +1,7 @@
 /**
  * Instances that reply with arbitrary values. Each reply must become a vote: no internal error, and no call that hangs.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
 import { Lock } from '../../../src/locks/redlock/api/lock.ts';
@@ -49,7 +49,7 @@ function seemsGranted(what: unknown): boolean {
 describe('with an instance that replies with arbitrary values', () => {
   it('the other two instances still grant, extend and release the lock', async () => {
     await fc.assert(
-      fc.asyncProperty(answer, delivery, async (what, how) => {
+      fc.property(answer, delivery, async (what, how) => {
         const { nodes, trueClock, client } = quorumFixture(3);
         await (await client().acquire('begin')).release();
         Object.assign(nodes[0]?.instance ?? {}, { evaluate: answering(how, what) });
@@ -67,7 +67,7 @@ describe('with an instance that replies with arbitrary values', () => {
 
   it('acquire with only that instance either succeeds or rejects with a LockUnavailable that gives the reason', async () => {
     await fc.assert(
-      fc.asyncProperty(answer, delivery, async (what, how) => {
+      fc.property(answer, delivery, async (what, how) => {
         const { nodes, trueClock, client } = quorumFixture(1);
         Object.assign(nodes[0]?.instance ?? {}, { evaluate: answering(how, what) });
         const { value } = await advanceUntilSettled(trueClock, client().acquire('a', { waitMs: 0 }));

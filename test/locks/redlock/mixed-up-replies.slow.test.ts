@@ -3,7 +3,7 @@
  * verdict is wrong. Two `Redlock` objects, a fence and the application share one connection.
  */
 import assert from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createServerQueries } from '../../../src/client/appendfsync.ts';
 import type { Instance } from '../../../src/client/instance.ts';
@@ -118,7 +118,7 @@ const step = fc.record({
 });
 
 it("no lock or fence takes another command's reply for its own, and they work again afterwards", async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(step, { minLength: 12, maxLength: 20 }),
     fc.boolean(),
     async (steps, stringNumbers) => {

@@ -1,9 +1,10 @@
 /** Compares the lock scripts with their specification, on a real redis-server. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { it, onTestFinished } from 'vitest';
 import { loadScripts } from '../../../src/locks/redlock/script/scripts.ts';
 import { quickOrFull } from '../../support/effort.ts';
+import { WITH_ERROR_IN_REPORT } from '../../support/property.ts';
 import { oracleAvailable, requireOracle } from '../../support/redis/oracle.ts';
 import { SEED } from '../../support/seed.ts';
 import { conformance } from './conformance/property.ts';
@@ -22,6 +23,6 @@ it.skipIf(!oracleAvailable)(
     const property = conformance({ scripts: loadScripts(), evaluate: evaluateOnRedis(redis) });
     // Other sequences than those of the embedded engine.
     const seed = Number(SEED) + 1;
-    await fc.assert(property, { seed, numRuns: quickOrFull(400, 10_000), includeErrorInReport: true });
+    await fc.assert(property, { seed, numRuns: quickOrFull(400, 10_000), ...WITH_ERROR_IN_REPORT });
   },
 );

@@ -1,9 +1,10 @@
 /** Compares the lock scripts with their specification, on the embedded engine. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { loadScripts } from '../../../src/locks/redlock/script/scripts.ts';
 import { quickOrFull } from '../../support/effort.ts';
+import { WITH_ERROR_IN_REPORT } from '../../support/property.ts';
 import { IS_SAMPLED, quickOrSlow } from '../../support/quick-sample.ts';
 import { SEED } from '../../support/seed.ts';
 import { ScriptRunner } from '../model/machine/server.ts';
@@ -31,7 +32,7 @@ it('the lock scripts do what their specification says, in every step of random s
     fc.assert(property, {
       seed: Number(SEED) + 1_000 * batch,
       numRuns: quickOrSlow(30, quickOrFull(400, 6_000)),
-      includeErrorInReport: true,
+      ...WITH_ERROR_IN_REPORT,
     });
   await search(0);
   // A short run doesn't reach every reply.

@@ -2,7 +2,7 @@
  * Generates scripts that walk through jobs, with real data for them. A script counts its own work, so this oracle shares
  * nothing with the profiler: neither its cost models nor its way of enlarging data.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 
 const NOW_MS = 1_700_000_000_000;

@@ -1,5 +1,4 @@
 /** Compares the linter's check of Redis calls against the command table with the engine's replies to the same calls. */
-import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { checkRequest } from '../../../src/script-tools/lint/analysis/redis-call.ts';
@@ -7,6 +6,7 @@ import { toCallArgument } from '../../../src/script-tools/lint/value/call-argume
 import { constantValue, TYPE, type Value } from '../../../src/script-tools/lint/value/value.ts';
 import { fuzzRequest } from '../../embedded/fuzz/grammar.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
+import { sampleOf } from '../../support/property.ts';
 import { SEED } from '../../support/seed.ts';
 
 /** Rules that don't predict an error from the server. */
@@ -42,7 +42,7 @@ function typeOf(raw: string): number {
 it(`accepts every call that the engine accepts, and infers its reply type (seed ${SEED})`, () => {
   const connection = new EngineConnection(new Engine());
   const wrong = new Map<string, string>();
-  for (const { argv } of fc.sample(fuzzRequest, { numRuns: 10_000, seed: Number(SEED) })) {
+  for (const { argv } of sampleOf(fuzzRequest, { numRuns: 10_000, seed: Number(SEED) })) {
     const [name = ''] = argv;
     const raw = connection.call(argv);
     if (raw.startsWith('-') || raw === '' || KEY_LOOKUP_FIRST.has(name)) continue;

@@ -1,5 +1,5 @@
 /** Compares the Data panel with the real difference that a script makes, as a second engine reports it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { Key } from '../../../src/script-tools/playground/protocol.ts';
@@ -85,7 +85,7 @@ describe("the playground's Data panel", () => {
           fc.oneof(fc.integer({ min: 1, max: 5 }), fc.integer({ min: 1, max: 1300 })),
         )
         .map(([command, number]) => toLua(command.replaceAll('#', `${number}`)));
-      const property = fc.asyncProperty(
+      const property = fc.property(
         fc.constantFrom(3, 100, 1300),
         fc.array(write, { maxLength: 4 }),
         async (size, calls) => {
@@ -147,7 +147,7 @@ describe("the playground's Data panel", () => {
     expect(key?.change).toBe('changed');
   });
 
-  it('marks as few list elements as possible, and its rows spell out both versions', () => {
+  it('marks as few list elements as possible, and its rows spell out both versions', async () => {
     const list = fc.array(fc.constantFrom(...'abcde'), { maxLength: 9 });
     const countCommon = ([a, ...left]: readonly string[], [b, ...right]: readonly string[]): number => {
       if (a === undefined || b === undefined) return 0;
@@ -155,7 +155,7 @@ describe("the playground's Data panel", () => {
         ? 1 + countCommon(left, right)
         : Math.max(countCommon(left, [b, ...right]), countCommon([a, ...left], right));
     };
-    fc.assert(
+    await fc.assert(
       fc.property(list, list, (before, now) => {
         const rows = compareLists(before, now);
         const without = (change: string) =>

@@ -1,7 +1,7 @@
 /** Tests in a real browser that the playground never loses or overwrites text, whatever happens to the files on disk. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { buildPlayground } from '../../../build/playground.ts';
@@ -12,6 +12,7 @@ import { quickOrFull } from '../../support/effort.ts';
 import { chromiumPath } from '../../support/installed.ts';
 import { launchChromium } from '../../support/lab/browser.ts';
 import { withSlashes } from '../../support/project-files.ts';
+import { sampleOf } from '../../support/property.ts';
 import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 /** Only a failing test waits this long. */
@@ -155,7 +156,9 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
     await page.click('.cm-content');
     read();
     const names = [...Object.keys(steps), 'edit', 'edit', 'save', 'save'];
-    const walk = fc.sample(fc.noBias(fc.tuple(fc.constantFrom(...names), fc.nat(9))), quickOrFull(150, 2000));
+    const walk = sampleOf(fc.noBias(fc.tuple(fc.constantFrom(...names), fc.nat(9))), {
+      numRuns: quickOrFull(150, 2000),
+    });
     for (const [index, [name, diskChange]] of walk.entries()) {
       if (diskChange < 4) changeDisk(files[diskChange % 2]!, createText());
       if (diskChange === 4) changeDisk(current, undefined);

@@ -155,7 +155,7 @@ async function main(plan: WorkerPlan): Promise<WorkerReport> {
 
 process.on('message', (plan: WorkerPlan) => {
   main(plan).then((report) => {
-    process.send?.(report, () => process.disconnect());
+    process.send?.(report, () => process.disconnect?.());
   });
 });
 process.send?.('ready');

@@ -1,5 +1,5 @@
 /** Every kind of tidelock lock, each with the plans that exercise it in the lab. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { PortAdapter } from '../../../src/test-tools/lab/adapter/adapter.ts';
 import { type TidelockOptions, tidelockAdapter } from '../../../src/test-tools/lab/adapter/tidelock.ts';
 import type { Plan } from '../../../src/test-tools/lab/run/plan.ts';

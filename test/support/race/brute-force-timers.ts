@@ -4,7 +4,7 @@
  * caller looks at must make no difference.
  */
 import assert from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Redis } from 'ioredis';
 import type { ExploreOptions } from '../../../src/race.ts';
 import { exploreWith } from './brute-force.ts';

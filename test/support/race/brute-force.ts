@@ -3,7 +3,7 @@
  * no code with the explorer, runs every interleaving of their events: a caller starts, a request runs, a reply arrives.
  */
 import assert from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { Engine } from '../../../src/index.ts';
 import { type ExploreOptions, explore, NoVerdict, RaceFound } from '../../../src/race.ts';

@@ -1,5 +1,5 @@
 /** Generates small programs that read and write the same keys, for property-based tests of the race explorer. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Redis } from 'ioredis';
 
 /** A request's arguments. Several requests in a transaction are separated by `;`. */

@@ -32,11 +32,7 @@ export interface OracleOptions {
 
 /** The machine's own server, which is 7.0, and the newer ones that `.ci/newer-servers` builds. */
 export type ServerName =
-  | 'redis-server'
-  | 'redis-server-8'
-  | 'redis-server-8.8'
-  | 'valkey-server'
-  | 'valkey-server-9';
+  'redis-server' | 'redis-server-8' | 'redis-server-8.8' | 'valkey-server' | 'valkey-server-9';
 
 /** True when that server is on the PATH: `describe.skipIf(!oracleAvailable)('… (needs redis-server)', …)`. */
 export const oracleAvailable = isInstalled(REFERENCE_BINARY);

@@ -4,12 +4,12 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 export class TcpProxy {
   readonly #server: Server = createServer((client) => {
     const server = connect(this.target, '127.0.0.1');
-    server.on('data', (bytes) => {
+    server.on('data', (bytes: Buffer) => {
       if (this.#textToDrop === undefined || !bytes.includes(this.#textToDrop)) return;
       this.#textToDrop = undefined;
       client.destroy();
     });
-    server.on('data', (bytes) => {
+    server.on('data', (bytes: Buffer) => {
       if (this.#bytesUntilDrop === undefined) return;
       if (bytes.length < this.#bytesUntilDrop) return void (this.#bytesUntilDrop -= bytes.length);
       client.end(bytes.subarray(0, this.#bytesUntilDrop), () => client.destroy());

@@ -148,7 +148,7 @@ describe('a simulated process', () => {
   );
 
   it('can require all supported built-in modules', () => {
-    // From Node 24, the list includes the modules that require the prefix `node:`, such as node:sqlite.
+    // The list includes the modules that require the prefix `node:`, such as node:sqlite.
     const unsupported = /^(_|node:|domain|inspector|repl|trace_events|wasi)/;
     const names = builtinModules.filter((name) => !unsupported.test(name));
     expect(run(`module.exports = ${JSON.stringify(names)}.filter((name) => !require(name))`)).toEqual([]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LuaVm, listOf } from '../../../src/vm/index.ts';
 import { quickOrSlow } from '../../support/quick-sample.ts';
@@ -37,11 +37,11 @@ const value = fc.constantFrom(
 );
 
 describe('a table constructor with constant keys', () => {
-  test('gives the same iteration order as one with computed keys, even with nil values', () => {
-    fc.assert(
-      fc.property(names, fc.infiniteStream(value), (keys, stream) => {
+  test('gives the same iteration order as one with computed keys, even with nil values', async () => {
+    await fc.assert(
+      fc.property(names, fc.iterator(value, { minLength: Infinity }), (keys, stream) => {
         const values = keys
-          .map(() => stream.next().value)
+          .map(() => stream.next().value!)
           .map((text) => (text.startsWith('{') ? `#${text}` : text));
         const constant = `{${keys.map((key, i) => `${key} = ${values[i]}`).join(', ')}}`;
         const computed = `{${keys.map((_, i) => `[k${i}] = ${values[i]}`).join(', ')}}`;

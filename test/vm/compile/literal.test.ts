@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { heapUsedBytes } from '../../../src/base/memory/heap.ts';
 import { literal } from '../../../src/vm/compile/literal.ts';
@@ -11,8 +11,8 @@ function escapeAllBytes(text: string): string {
   return `"${[...text].map((c) => `\\${String(c.charCodeAt(0)).padStart(3, '0')}`).join('')}"`;
 }
 
-it('a generated JavaScript literal evaluates to its value, and is Latin-1 without control characters', () => {
-  fc.assert(
+it('a generated JavaScript literal evaluates to its value, and is Latin-1 without control characters', async () => {
+  await fc.assert(
     fc.property(fc.oneof(bytes, fc.double(), fc.boolean(), fc.constant(undefined)), (value) => {
       const text = literal(value);
       expect(text).toMatch(/^[\x20-\xff]*$/);
@@ -21,9 +21,9 @@ it('a generated JavaScript literal evaluates to its value, and is Latin-1 withou
   );
 });
 
-it('arbitrary bytes work as string constants, table keys and chunk names', () => {
+it('arbitrary bytes work as string constants, table keys and chunk names', async () => {
   const vm = new LuaVm();
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bytes, (key, value) => {
       const source = `local t = {[${escapeAllBytes(key)}] = ${escapeAllBytes(value)}} return t[${escapeAllBytes(key)}]`;
       expect(vm.call(vm.compile(source, key))).toBe(value);

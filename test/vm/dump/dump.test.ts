@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { hasLua51 } from '../../support/installed.ts';
+import { sampleOf } from '../../support/property.ts';
 import { readThirdPartyPackages } from '../../support/script/third-party/package-scripts.ts';
 import { luaProgram } from '../fuzz/lua/program.ts';
 import { makeVm } from '../library.ts';
@@ -29,7 +29,7 @@ function dumpWithRealLua(sources: readonly string[]): readonly string[] | undefi
   });
   if (error !== undefined) return undefined;
   const dumps: string[] = [];
-  for (let at = 0; at < stdout.length; ) {
+  for (let at = 0; at < stdout.length;) {
     const start = stdout.indexOf('\n', at) + 1;
     const end = start + Number(stdout.slice(at, start));
     dumps.push(stdout.slice(start, end));
@@ -58,5 +58,5 @@ it.skipIf(!hasLua51)(
 );
 
 it.skipIf(!hasLua51)('string.dump matches lua5.1 for randomly generated programs', () => {
-  expectSameBytes(fc.sample(luaProgram, 100).map(({ source }) => source));
+  expectSameBytes(sampleOf(luaProgram, { numRuns: 100 }).map(({ source }) => source));
 });

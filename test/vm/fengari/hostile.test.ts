@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { LuaError, LuaVm } from '../../../src/vm/index.ts';
 import { quickRuns } from '../../support/quick-sample.ts';
@@ -19,18 +19,18 @@ function compileOnly(source: string): void {
 
 const byte = fc.integer({ min: 0, max: 255 }).map((code) => String.fromCharCode(code));
 
-it('random bytes either compile or raise a Lua error', () => {
-  fc.assert(fc.property(fc.string({ unit: byte }), compileOnly), { numRuns: quickRuns(500) });
+it('random bytes either compile or raise a Lua error', async () => {
+  await fc.assert(fc.property(fc.string({ unit: byte }), compileOnly), { numRuns: quickRuns(500) });
 });
 
-it('random tokens either compile or raise a Lua error', () => {
+it('random tokens either compile or raise a Lua error', async () => {
   const program = fc.array(fc.constantFrom(...tokens), { maxLength: 40 }).map((words) => words.join(' '));
-  fc.assert(fc.property(program, compileOnly), { numRuns: quickRuns(500) });
+  await fc.assert(fc.property(program, compileOnly), { numRuns: quickRuns(500) });
 });
 
-it('programs with one byte changed either compile or raise a Lua error', () => {
+it('programs with one byte changed either compile or raise a Lua error', async () => {
   const place = fc.tuple(fc.constantFrom(...sources), fc.nat(), byte);
-  fc.assert(
+  await fc.assert(
     fc.property(place, ([source, at, other]) => {
       const index = at % source.length;
       compileOnly(source.slice(0, index) + other + source.slice(index + 1));

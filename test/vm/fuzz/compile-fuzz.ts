@@ -97,7 +97,7 @@ function shrink(text: string, isFaulty: (text: string) => boolean): string {
   let shortest = text;
   const untilMs = performance.now() + SHRINK_LIMIT_MS;
   for (let size = shortest.length >> 1; size > 0; size >>= 1)
-    for (let at = 0; at + size <= shortest.length && performance.now() < untilMs; ) {
+    for (let at = 0; at + size <= shortest.length && performance.now() < untilMs;) {
       const shorter = shortest.slice(0, at) + shortest.slice(at + size);
       if (isFaulty(shorter)) shortest = shorter;
       else at += size;

@@ -3,10 +3,11 @@
  * digest of the data and the replicated commands must match byte for byte. Programs run in batches, and one that
  * differs is then shrunk on its own.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
 import { sentToReplicas } from '../../support/commands/side-by-side-effects.ts';
+import { checkProperty, sampleOf } from '../../support/property.ts';
 import { type Oracle, requireOracle } from '../../support/redis/oracle.ts';
 import { ReplicationStream } from '../../support/redis/replication.ts';
 import { until } from '../../support/until.ts';
@@ -77,7 +78,7 @@ export async function fuzzLua(options: LuaFuzzOptions): Promise<LuaFuzzResult> {
   const untilMs = performance.now() + options.budgetMs;
   try {
     for (let seed = options.seed; sum.programs < options.programs && performance.now() < untilMs; seed++) {
-      const batch = fc.sample(luaProgram, { seed, numRuns: BATCH });
+      const batch = sampleOf(luaProgram, { seed, numRuns: BATCH });
       const expected = await theirs.run(batch);
       const actual = await runOurs(batch, expected);
       const different = batch.findIndex((_, i) => !agree(actual[i], expected[i]));
@@ -246,17 +247,16 @@ interface Difference {
 /** Shrinks the program on its own. If it only differs within its batch, it is reported unshrunk. */
 async function explain(theirs: ReferenceServer, found: Difference): Promise<string> {
   const { seed, different } = found;
-  const property = fc.asyncProperty(luaProgram, async (program) => {
+  const property = fc.property(luaProgram, async (program) => {
     const [expected] = await theirs.run([program]);
     const [actual] = await runOurs([program], [expected]);
     if (!agree(actual, expected)) throw new Error(describe(program, actual, expected));
   });
-  const details = await fc.check(property, {
+  const details = await checkProperty(property, {
     seed,
     path: String(different),
     numRuns: 1,
-    interruptAfterTimeLimit: SHRINK_LIMIT_MS,
-    markInterruptAsFailure: true,
+    plugins: [fc.interruptAfterTimeLimit(SHRINK_LIMIT_MS, { failOnInterrupt: true })],
   });
   const head = `seed ${seed}, program ${different}`;
   if (details.failed)

@@ -71,7 +71,7 @@ export async function runOnOracle(oracle: Oracle, script: string): Promise<strin
 function bulkStrings(frame: string): string[] {
   if (frame[0] !== '*') throw new Error(frame);
   const texts: string[] = [];
-  for (let at = frame.indexOf('\r\n') + 2; at < frame.length; ) {
+  for (let at = frame.indexOf('\r\n') + 2; at < frame.length;) {
     const line = frame.indexOf('\r\n', at);
     const length = Number(frame.slice(at + 1, line));
     texts.push(frame.slice(line + 2, line + 2 + length));

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LuaError, RunAbort } from '../../../src/vm/index.ts';
 import { setHook } from '../../../src/vm/trace/hook.ts';
@@ -146,13 +146,13 @@ describe.skipIf(!hasLua51)('a line hook', () => {
     },
   );
 
-  it(`reports the same lines as in lua5.1 for generated programs (SEED=${SEED})`, () => {
+  it(`reports the same lines as in lua5.1 for generated programs (SEED=${SEED})`, async () => {
     const directory = createTemporaryDirectory();
     const path = join(directory, 'generated.lua');
     const program = { name: 'generated.lua', path, expected: '', worlds: [] };
     // Define the same functions as in lua5.1, because a tail call of a builtin is followed by a different line event.
     const prelude = `${PRELUDE} local function watch() end ${COROUTINES}`;
-    fc.assert(
+    await fc.assert(
       fc.property(luaProgram, (generated) => {
         // Stay below the limit of 200 nested C calls, whose exact value depends on the host's stack.
         const source = generated.source.replace('left = {}, 300', 'left = {}, 100');

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type LuaFunction, LuaTable, type LuaValue, type LuaVm } from '../../../src/vm/index.ts';
 import { makeVm } from '../library.ts';
@@ -96,7 +96,7 @@ describe('builtins that are marked as returning one value', () => {
 
   test.each(singleValueBuiltins)(
     '%s returns one value of its declared type for any arguments',
-    (_name, builtin) => {
+    async (_name, builtin) => {
       const value: fc.Arbitrary<LuaValue> = fc.oneof(
         fc.double(),
         fc.integer({ min: -9, max: 9 }),
@@ -104,7 +104,7 @@ describe('builtins that are marked as returning one value', () => {
         fc.constantFrom<LuaValue>(undefined, true, false, '10', '%d %s'),
         fc.array(fc.integer(), { maxLength: 3 }).map(tableOf),
       );
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(value, { maxLength: 4 }), (args) => {
           let result: unknown;
           try {

@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LuaTable } from '../../../src/vm/index.ts';
 import { hasLua51 } from '../../support/installed.ts';
+import { sampleOf } from '../../support/property.ts';
 
 type Key = string | number | boolean;
 
@@ -53,12 +54,12 @@ function runOnRealLua(histories: readonly (readonly Write[])[]): string[] | unde
 
 describe('LuaTable', () => {
   it.skipIf(!hasLua51)("matches lua5.1's iteration order and length after any sequence of writes", () => {
-    const histories = fc.sample(writes, { numRuns: 400, seed: 20261123 });
+    const histories = sampleOf(writes, { numRuns: 400, seed: 20261123 });
     expect(histories.map(runOnLuaTable)).toEqual(runOnRealLua(histories));
   });
 
-  it('returns the same values as a Map after any sequence of writes', () => {
-    fc.assert(
+  it('returns the same values as a Map after any sequence of writes', async () => {
+    await fc.assert(
       fc.property(writes, (history) => {
         const table = new LuaTable();
         const model = new Map<Key, number>();

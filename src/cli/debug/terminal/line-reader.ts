@@ -16,7 +16,7 @@ export class LineReader {
   readonly #input: NodeJS.ReadStream;
   readonly #readline: Interface;
   readonly #lineIterator: AsyncIterator<string>;
-  /** Whether the input has ended. Lines may still be buffered, but Node 24 throws if a closed interface is used. */
+  /** Whether the input has ended. Lines may still be buffered, but Node throws if a closed interface is used. */
   #isClosed = false;
   keyHandler: KeyHandler | undefined;
 

@@ -94,7 +94,7 @@ export class Bus {
     if (this.#isDelivering) return;
     this.#isDelivering = true;
     try {
-      for (let count = 0; this.#queue.length > 0; ) {
+      for (let count = 0; this.#queue.length > 0;) {
         const queue = this.#queue;
         this.#queue = [];
         count += queue.length;

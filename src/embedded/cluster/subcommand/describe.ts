@@ -16,7 +16,7 @@ interface SlotRange {
 /** Returns the assigned slots in order, merging consecutive slots of the same owner into ranges. */
 export function assignedSlotRanges({ slotOwners }: ClusterState): readonly SlotRange[] {
   const ranges: SlotRange[] = [];
-  for (let first = 0; first < SLOT_COUNT; ) {
+  for (let first = 0; first < SLOT_COUNT;) {
     const owner = slotOwners.ownerOf(first);
     let next = first + 1;
     while (next < SLOT_COUNT && slotOwners.ownerOf(next) === owner) next++;

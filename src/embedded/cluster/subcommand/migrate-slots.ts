@@ -48,7 +48,7 @@ export const migrateSlots: ClusterHandler = ({ step: { state }, args, migrations
 function readGroups(state: ClusterState, args: readonly ByteString[]): readonly MigrationGroup[] {
   const groups: MigrationGroup[] = [];
   const before: Range[] = [];
-  for (let at = 0; at < args.length; ) {
+  for (let at = 0; at < args.length;) {
     if (!isKeyword(truncateAtNul(args[at++]), 'SLOTSRANGE')) throw SYNTAX_ERROR;
     const ranges: Range[] = [];
     for (; at < args.length && !isKeyword(args[at], 'NODE'); at += 2) {

@@ -81,7 +81,7 @@ export const bitfieldRo = command(
 );
 
 function hasOnlyGetOperations(argv: readonly string[]): boolean {
-  for (let i = 2; i < argv.length; ) {
+  for (let i = 2; i < argv.length;) {
     const argument = argv[i]?.toUpperCase();
     const length = argument === 'GET' ? 3 : argument === 'OVERFLOW' ? 2 : Number.POSITIVE_INFINITY;
     if (i + length > argv.length) return false;
@@ -93,7 +93,7 @@ function hasOnlyGetOperations(argv: readonly string[]): boolean {
 function readOperations(ctx: Context, argv: Argv): readonly Operation[] {
   const operations: Operation[] = [];
   let overflow: Overflow = 'WRAP';
-  for (let i = 2; i < argv.length; ) {
+  for (let i = 2; i < argv.length;) {
     const left = argv.length - i - 1;
     if (isKeyword(argv[i], 'OVERFLOW') && left >= 1) {
       overflow = overflowArg(arg(argv, i + 1));

@@ -102,7 +102,7 @@ export function readOptions(
   from: number,
   { form, zset }: { readonly form: SearchGrammar; readonly zset: ZSetValue | undefined },
 ): void {
-  for (let at = from; at < argv.length; ) {
+  for (let at = from; at < argv.length;) {
     const length =
       readFlag(request, argv[at]) ??
       readCountOption(request, argv, at) ??

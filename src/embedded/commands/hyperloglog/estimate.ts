@@ -51,7 +51,7 @@ function tau(share: number): number {
   let x = share;
   let weight = 1;
   let sum = 1 - x;
-  for (let before = Number.NaN; before !== sum; ) {
+  for (let before = Number.NaN; before !== sum;) {
     x = Math.sqrt(x);
     before = sum;
     weight *= 0.5;

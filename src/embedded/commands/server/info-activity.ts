@@ -13,14 +13,10 @@ export function replicationFields({ server }: Context): InfoFields {
   return server.replication.ifCreated?.getInfo() ?? infoWithoutReplication(server);
 }
 
-/** `process.threadCpuUsage` is missing in Node 20, where the main thread's CPU time can't be measured separately. */
-interface ProcessWithThreadCpu {
-  readonly threadCpuUsage?: typeof process.cpuUsage;
-}
-
 export function cpuFields(): InfoFields {
   const { user, system } = process.cpuUsage();
-  const thread = (process as ProcessWithThreadCpu).threadCpuUsage?.() ?? { user, system };
+  // Other runtimes can't measure the main thread separately.
+  const thread = process.threadCpuUsage?.() ?? { user, system };
   return {
     used_cpu_sys: (system / 1e6).toFixed(6),
     used_cpu_user: (user / 1e6).toFixed(6),

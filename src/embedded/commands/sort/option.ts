@@ -39,7 +39,7 @@ export function readSortOptions(argv: Argv, permissions: SortPermissions): SortO
     getPatterns: [],
     storeKey: undefined,
   };
-  for (let at = 2; at < argv.length; ) at += readOption(options, argv, at, permissions);
+  for (let at = 2; at < argv.length;) at += readOption(options, argv, at, permissions);
   return options;
 }
 

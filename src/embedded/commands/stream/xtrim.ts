@@ -191,7 +191,7 @@ export const xtrim = command(
   },
   (ctx, argv) => {
     const options = new TrimOptions(ctx);
-    for (let at = 2; at < argv.length; ) {
+    for (let at = 2; at < argv.length;) {
       const end = options.parseOption(argv, at);
       if (end === at) throw SYNTAX_ERROR;
       at = end;

@@ -59,7 +59,7 @@ function parseRequest(
   const inputs: WeightedInput[] = [];
   for (let i = from + 1; i < end; i++) inputs.push({ value: lookUpInput(ctx, arg(argv, i)), weight: 1 });
   const request: CombineRequest = { inputs, aggregate: 'sum', withScores: false, limit: 0 };
-  for (let i = end; i < argv.length; ) i = readOption(argv, i, grammar, request);
+  for (let i = end; i < argv.length;) i = readOption(argv, i, grammar, request);
   if (request.aggregate === 'count' && !ctx.compat.aggregatesCounts) throw SYNTAX_ERROR;
   return request;
 }

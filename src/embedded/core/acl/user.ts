@@ -163,9 +163,7 @@ export class User {
 }
 
 function hashPassword(password: ByteString): string {
-  const data = Buffer.from(password, 'latin1');
-  // Tests may stub `createHash`. `hash` was added in Node 20.12.
-  return crypto.hash?.('sha256', data, 'hex') ?? crypto.createHash('sha256').update(data).digest('hex');
+  return crypto.hash('sha256', Buffer.from(password, 'latin1'), 'hex');
 }
 
 /**

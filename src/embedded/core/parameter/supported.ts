@@ -50,10 +50,7 @@ const MIB = 1024 * 1024;
 
 /** Parameters that don't exist in Redis 7.0. */
 type PostRedis70Parameter =
-  | `set-max-listpack-${string}`
-  | `commandlog-${string}`
-  | `slowlog-entry-${string}`
-  | `stream-idmp-${string}`;
+  `set-max-listpack-${string}` | `commandlog-${string}` | `slowlog-entry-${string}` | `stream-idmp-${string}`;
 
 export const SUPPORTED_PARAMETERS: Readonly<
   Record<Exclude<keyof Config, PostRedis70Parameter>, SupportedParameter>

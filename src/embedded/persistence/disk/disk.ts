@@ -93,10 +93,10 @@ class RealFile implements OpenFile {
   write(bytes: Uint8Array): DiskOperation<void> {
     return {
       runSync: () => {
-        for (let at = 0; at < bytes.length; ) at += writeSync(this.#fd, bytes, at);
+        for (let at = 0; at < bytes.length;) at += writeSync(this.#fd, bytes, at);
       },
       runAsync: async () => {
-        for (let at = 0; at < bytes.length; ) at += (await this.#file.write(bytes, at)).bytesWritten;
+        for (let at = 0; at < bytes.length;) at += (await this.#file.write(bytes, at)).bytesWritten;
       },
     };
   }
@@ -141,7 +141,7 @@ export class RealAppendableFile implements AppendableFile {
   }
 
   write(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const written = writeSync(this.#fd, bytes, at, bytes.length - at, this.#size);
       at += written;
       this.#size += written;

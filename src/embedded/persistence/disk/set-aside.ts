@@ -37,7 +37,7 @@ function* hasSameBytes(...paths: readonly [string, string]): DiskProcedure<boole
   try {
     for (const path of paths) files.push(new InputFile(path));
     const [own, theirs] = [Buffer.alloc(CHUNK_BYTES), Buffer.alloc(CHUNK_BYTES)];
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       const count = yield* yieldOperation(files[0]!.read(own, 0, position));
       if (count !== (yield* yieldOperation(files[1]!.read(theirs, 0, position))) || !own.equals(theirs))
         return false;

@@ -6,15 +6,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 import type { LazyList } from './lazy-list.ts';
 
 export type RdbValue =
-  | ByteString
-  | RdbList
-  | RdbSet
-  | RdbIntset
-  | RdbZSet
-  | RdbHash
-  | RdbStream
-  | RdbVectorSet
-  | RdbJson;
+  ByteString | RdbList | RdbSet | RdbIntset | RdbZSet | RdbHash | RdbStream | RdbVectorSet | RdbJson;
 
 /** The values that can be read in parts. */
 export type RdbCollection = RdbList | RdbSet | RdbZSet | RdbHash;

@@ -64,7 +64,7 @@ export class SocketInput {
   /** The next `count` bytes. */
   async readBytes(count: number): Promise<Buffer> {
     const taken: Buffer[] = [];
-    for (let missing = count; missing > 0; ) {
+    for (let missing = count; missing > 0;) {
       const chunk = await this.readChunk();
       taken.push(chunk.subarray(0, missing));
       this.unread(chunk.subarray(missing));

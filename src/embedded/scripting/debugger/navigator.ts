@@ -94,7 +94,7 @@ export class Navigator {
     const sinceMs = this.#clock();
     let sliceMs = sinceMs;
     let reason: StopReason | undefined;
-    for (let isPaused = true; isPaused; ) {
+    for (let isPaused = true; isPaused;) {
       isPaused = false;
       this.#debuggee.resumeUntil((event) => {
         isPaused = false;

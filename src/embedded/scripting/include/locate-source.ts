@@ -45,7 +45,7 @@ const isCode = (line: string): boolean => line !== '' && !line.startsWith('--');
 function splitIntoFragments({ lines: all }: Pick<IndexedLines, 'lines'>): readonly Fragment[] {
   const parts: Fragment[] = [];
   for (let start = 0, end = 0; start <= all.length; start = end + 1) {
-    for (end = start; end < all.length && !INCLUDE_PATTERN.test(all[end]!); ) end++;
+    for (end = start; end < all.length && !INCLUDE_PATTERN.test(all[end]!);) end++;
     const lines = all.slice(start, end);
     const first = lines.findIndex(isCode);
     if (first >= 0)

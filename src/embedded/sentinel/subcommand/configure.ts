@@ -134,7 +134,7 @@ const setCommand = (monitor: Monitor): Command =>
     },
     (_ctx, argv) => {
       checkMasterName(monitor, argv[2]);
-      for (let i = 3; i < argv.length; ) i = setOption(monitor, argv, i);
+      for (let i = 3; i < argv.length;) i = setOption(monitor, argv, i);
       return OK;
     },
   );

@@ -164,7 +164,7 @@ export class HnswGraph {
       vectors.rowsToCompare.set(some);
       look(some.length);
     }
-    for (let visited = starts.length; next.size > 0 && visited < maxVisited; ) {
+    for (let visited = starts.length; next.size > 0 && visited < maxVisited;) {
       if (best.size >= ef && next.topDistance > -best.topDistance) break;
       const count = layer.collectUnvisited(next.pop(), seen, vectors.rowsToCompare);
       look(count);

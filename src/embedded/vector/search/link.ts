@@ -115,7 +115,7 @@ export function relink(linkedLayer: LinkedLayer, rows: readonly number[]): void 
   /** For each row in `rest`, the nearest row that is already in the tree, and the distance to it. */
   const nearest = rest.map(() => -1);
   const distances = rest.map(() => Number.POSITIVE_INFINITY);
-  for (let added = rows[0]!; rest.length > 0; ) {
+  for (let added = rows[0]!; rest.length > 0;) {
     if (!layer.isFull(added)) {
       computeDistances(vectors, added, rest);
       for (let at = 0; at < rest.length; at++) {

@@ -5,5 +5,5 @@
 import { Scopes } from '../scheduling/scopes.ts';
 import type { HeldLock } from './held-lock.ts';
 
-/** All Redlock objects share one, because before Node 24 each AsyncLocalStorage adds to the cost of every promise. */
+/** All Redlock objects share one, so a callback's scope is found whichever of them asks. */
 export const lockScopes = new Scopes<HeldLock>();

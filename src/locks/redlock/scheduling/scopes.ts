@@ -1,6 +1,5 @@
 /** Tracks which callbacks the running code is inside of, across `await`. Each callback's scope carries a value. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { isCloudflareWorker } from '../../../base/platform/runtime.ts';
 
 /** One running callback, and the callbacks around it. */
 interface Scope<Value> {
@@ -12,7 +11,6 @@ interface Scope<Value> {
 
 export class Scopes<Value> {
   readonly #storage = new AsyncLocalStorage<Scope<Value>>();
-  #workCount = 0;
 
   /** Runs a callback in a new scope. */
   async run<T>(value: Value, callback: () => Promise<T> | T): Promise<T> {
@@ -20,11 +18,10 @@ export class Scopes<Value> {
     let outer = this.#storage.getStore();
     while (outer?.workCount === 0) outer = outer.outer;
     const scope: Scope<Value> = { value, outer, workCount: 1 };
-    this.#workCount++;
     try {
       return await this.#storage.run(scope, callback);
     } finally {
-      this.#finishWork(scope);
+      scope.workCount--;
     }
   }
 
@@ -33,8 +30,7 @@ export class Scopes<Value> {
     const scope = this.#storage.getStore();
     if (scope === undefined || scope.workCount === 0) return;
     scope.workCount++;
-    this.#workCount++;
-    const finish = () => this.#finishWork(scope);
+    const finish = () => scope.workCount--;
     work.then(finish, finish);
   }
 
@@ -44,11 +40,5 @@ export class Scopes<Value> {
     for (let scope = this.#storage.getStore(); scope !== undefined; scope = scope.outer)
       if (scope.workCount > 0) values.push(scope.value);
     return values;
-  }
-
-  #finishWork(scope: Scope<Value>): void {
-    scope.workCount--;
-    // Before Node 24, an enabled AsyncLocalStorage slows down every promise in the process. Workers can't disable it.
-    if (--this.#workCount === 0 && !isCloudflareWorker()) this.#storage.disable();
   }
 }

@@ -85,7 +85,7 @@ export async function waitOutPrecautions<T>(
   getCancellation: () => Cancellation,
 ): Promise<T> {
   const { world, waitsOutGrace, waitMs } = context.settings;
-  for (let endsAtMs: number | undefined; ; ) {
+  for (let endsAtMs: number | undefined; ;) {
     try {
       return await attempt();
     } catch (error) {

@@ -179,7 +179,7 @@ export class Enlarger {
     const { maxSize } = this;
     // Half of the copies go before the members of a list, so that a search from either end passes some.
     const middle = Math.ceil((start + size) / 2);
-    for (let from = start; from < size; ) {
+    for (let from = start; from < size;) {
       const to = Math.min(from + BATCH_SIZE, from < middle ? middle : size);
       const entries = new Map(this.collections.map((name) => [name, [] as Entry[]]));
       const templates = this.#templatesByEnd[from < middle ? 'tail' : 'head'];

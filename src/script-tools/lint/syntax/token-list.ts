@@ -43,7 +43,7 @@ export function readTokens(source: string): TokenList {
   const comments: CommentSpan[] = [];
   let lexicalErrorAt: number | undefined;
   let end = 0;
-  for (let kind = 0; kind !== TOKEN.EOS; ) {
+  for (let kind = 0; kind !== TOKEN.EOS;) {
     try {
       kind = lexer.read();
     } catch (fault) {

@@ -114,9 +114,7 @@ export interface MethodCall {
 
 export type UnaryOperator = '-' | 'not' | '#';
 export type BinaryOperator =
-  | ('+' | '-' | '*' | '/' | '%' | '^' | '..')
-  | ('==' | '~=' | '<' | '<=' | '>' | '>=')
-  | ('and' | 'or');
+  ('+' | '-' | '*' | '/' | '%' | '^' | '..') | ('==' | '~=' | '<' | '<=' | '>' | '>=') | ('and' | 'or');
 
 export interface BinaryOperation {
   readonly kind: 'binary';

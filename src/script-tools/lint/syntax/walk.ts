@@ -12,9 +12,7 @@ interface Clause {
 
 /** Anything that can be the parent of a node. */
 export type AncestorNode =
-  | Node
-  | (Block & { readonly kind?: undefined })
-  | (TableItem & { readonly kind?: undefined });
+  Node | (Block & { readonly kind?: undefined }) | (TableItem & { readonly kind?: undefined });
 
 /** Calls `visit` for each node in source order, parents before their children. */
 export function walk(

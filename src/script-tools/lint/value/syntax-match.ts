@@ -195,7 +195,7 @@ class SyntaxMatcher {
 
   #matchSequence(parts: readonly Argument[], from: ArgumentIndexes): ArgumentIndexes {
     let positions = from;
-    for (let i = 0; i < parts.length && positions.length > 0; ) {
+    for (let i = 0; i < parts.length && positions.length > 0;) {
       const count = countOptionsFrom(parts, i);
       if (count > 1) {
         positions = this.#matchOptions(parts.slice(i, i + count), positions);
@@ -335,7 +335,7 @@ function matchZeroOrMore(
   from: ArgumentIndexes,
 ): ArgumentIndexes {
   const known = new Set(from);
-  for (let fresh = from; fresh.length > 0; ) {
+  for (let fresh = from; fresh.length > 0;) {
     fresh = step(fresh).filter((at) => !known.has(at));
     for (const at of fresh) known.add(at);
   }

@@ -92,7 +92,7 @@ class CallReader {
   itemsIn(open: number): readonly TokenRange[] {
     const last = indexAfterClosingBracket(this.#tokens, open) - 1;
     const items: TokenRange[] = [];
-    for (let start = open + 1; open >= 0 && start < last; ) {
+    for (let start = open + 1; open >= 0 && start < last;) {
       const end = findItemEnd(this.#tokens, start, last);
       items.push({ start, end });
       start = end + 1;

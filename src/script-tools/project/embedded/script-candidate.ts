@@ -127,7 +127,7 @@ function evaluateStrings(
 ): readonly ScriptCandidate[] {
   const found: ScriptCandidate[] = [];
   const search = (tokens: readonly Token[]): void => {
-    for (let i = 0; i < tokens.length; ) {
+    for (let i = 0; i < tokens.length;) {
       const position = { tokens, index: i };
       const first = evaluateStringAt(sourceModule, position, near);
       const isOpen = near !== all && first !== undefined && mayResolveFurther(first.script);

@@ -15,7 +15,7 @@ export function findNumberVariables(block: Block): ReadonlySet<Variable> {
   const numbers = new Set(given.keys());
   // Repeat until nothing changes, because a variable that turns out not to be a number may have been assigned to
   // others.
-  for (let before = -1; before !== numbers.size; ) {
+  for (let before = -1; before !== numbers.size;) {
     before = numbers.size;
     for (const variable of numbers)
       if (!given.get(variable)?.every((value) => isNumber(value, numbers))) numbers.delete(variable);

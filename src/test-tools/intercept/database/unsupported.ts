@@ -69,12 +69,9 @@ function watchSqlJs({ exports }: LoadedModule, router: QueryRouter, patches: Pat
 
 /** Watches `node:sqlite`, and returns whether it is in use. Loading it would print a warning. */
 export function watchNodeSqlite(router: QueryRouter, patches: Patches): boolean {
-  const { moduleLoadList, getBuiltinModule } = process as {
-    readonly moduleLoadList?: readonly string[];
-    getBuiltinModule?(name: string): unknown;
-  };
+  const { moduleLoadList } = process as { readonly moduleLoadList?: readonly string[] };
   if (!moduleLoadList?.includes('NativeModule sqlite')) return false;
-  const sqlite = Object(getBuiltinModule?.('node:sqlite'));
+  const sqlite = Object(process.getBuiltinModule('node:sqlite'));
   const note = () => router.reportUncontrolledIo('a database of node:sqlite');
   watchMethodCalls(
     findPrototype(sqlite, 'StatementSync') ?? {},

@@ -121,7 +121,7 @@ function findExactMapping(source: readonly ColouredItem[], target: readonly Colo
     addSurplus(item, 1);
   }
   const stack: Generator<void>[] = [];
-  for (let backtracks = 0; stack.length < source.length; ) {
+  for (let backtracks = 0; stack.length < source.length;) {
     stack.push(listChoices(source[stack.length]!));
     while (stack.at(-1)?.next().done) {
       stack.pop();

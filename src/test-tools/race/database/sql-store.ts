@@ -53,7 +53,7 @@ export function createSqlStore(session: SqlSession): DatabaseStore {
 
 /** Runs a procedure. With a synchronous driver, it has finished when this function returns. */
 async function runQueries<Result>(session: SqlSession, procedure: QueryGenerator<Result>): Promise<Result> {
-  for (let next = procedure.next(); ; ) {
+  for (let next = procedure.next(); ;) {
     if (next.done) return next.value;
     let rows: readonly Row[];
     try {

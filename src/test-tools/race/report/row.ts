@@ -118,7 +118,7 @@ function foldLoops(rows: readonly Row[], events: readonly TraceEvent[]): readonl
     events[at]?.kind === 'wait' ? 'wait' : `${column} ${text.replace(/\d{13}/g, '')}`,
   );
   const folded: Row[] = [];
-  for (let at = 0; at < rows.length; ) {
+  for (let at = 0; at < rows.length;) {
     const { period, rounds } = findLoop(keys, at);
     const end = at + period * rounds;
     folded.push(...rows.slice(at, at + period));

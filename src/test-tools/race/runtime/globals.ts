@@ -94,7 +94,7 @@ export function patchTime(runtime: RaceRuntime, world: World, patches: Patches):
     clearInterval: clear('clearInterval'),
     // Use the real `setImmediate`. The test may have installed fake timers, which would stall the Redis clients.
     setImmediate: realSetImmediate,
-    clearImmediate: (immediate?: NodeJS.Immediate) => immediate?.[Symbol.dispose]?.(),
+    clearImmediate: (immediate?: NodeJS.Immediate) => immediate?.[Symbol.dispose](),
   };
   const monotonicMs = (): number => {
     const { actor, isInsideCall } = runtime.context;

@@ -85,7 +85,7 @@ export class Quiescence {
     let isAlone = false;
     let includesCheck = false;
     let answer: LockWaitStatus | undefined;
-    for (let waitedMs = 0; ; ) {
+    for (let waitedMs = 0; ;) {
       await this.#drainEventLoop();
       if (this.#quietCallbacks.length > 0) {
         for (const resolve of this.#quietCallbacks.splice(0)) resolve();

@@ -24,10 +24,7 @@ interface Evidence {
 }
 
 type Trait =
-  | 'has a TTL'
-  | 'overwritten by its owner'
-  | 'refused another caller'
-  | 'written by another caller';
+  'has a TTL' | 'overwritten by its owner' | 'refused another caller' | 'written by another caller';
 
 interface Claim {
   readonly actor: Actor;

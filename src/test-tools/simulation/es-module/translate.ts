@@ -115,7 +115,7 @@ function transform(source: string, { file, loader, compilerOptions }: TranslateO
     format: 'cjs',
     // For `node`, esbuild appends the names of the exports as variables, and `let` or `static` is then a syntax error.
     platform: 'neutral',
-    target: 'node20',
+    target: 'node26',
     // Report an .mjs or .mts file as .js or .ts, because esbuild would otherwise treat every module that it imports as
     // CommonJS.
     sourcefile: file.replace(/\.m([jt]s)$/, '.$1'),

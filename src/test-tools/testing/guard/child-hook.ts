@@ -21,7 +21,7 @@ type StartOptions = {
   readonly execArgv?: readonly string[];
 };
 
-export const PERMISSION_FLAGS = ['--permission', '--experimental-permission'];
+export const PERMISSION_FLAG = '--permission';
 
 const START_FUNCTIONS = [
   'spawn',
@@ -68,10 +68,7 @@ export function addFlags(nodeOptions: string, flags: readonly string[]): string 
 
 /** @param words a command's arguments, or whole command lines */
 export function mentionsPermission(words: readonly unknown[]): boolean {
-  return words.some(
-    (each) =>
-      typeof each === 'string' && each.split(/[\s"'=]/).some((word) => PERMISSION_FLAGS.includes(word)),
-  );
+  return words.some((each) => typeof each === 'string' && each.split(/[\s"'=]/).includes(PERMISSION_FLAG));
 }
 
 /** All these functions take a program, then optionally an array of arguments, options and a callback. */

@@ -194,7 +194,7 @@ export function findBlocks(code: Int32Array, first = 0): readonly Block[] {
 function findDominators(blocks: readonly Block[]): number[] {
   const parent = new Array<number>(blocks.length).fill(-1);
   parent[ENTRY_BLOCK] = ENTRY_BLOCK;
-  for (let changed = true; changed; ) {
+  for (let changed = true; changed;) {
     changed = false;
     for (const { index, predecessors } of blocks) {
       if (index === ENTRY_BLOCK) continue;

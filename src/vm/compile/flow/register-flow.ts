@@ -223,7 +223,7 @@ function factsAtEnd(context: FlowContext, block: Block, atStart: RegisterFacts):
 export function analyseRegisters(context: FlowContext, blocks: readonly Block[]): RegisterFlow {
   const factsAtStart: Map<number, RegisterFact>[] = [new Map()];
   const atEnd: (Map<number, RegisterFact> | undefined)[] = [];
-  for (let changed = true; changed; ) {
+  for (let changed = true; changed;) {
     changed = false;
     for (const block of blocks) {
       let start: Map<number, RegisterFact> | undefined = block.index === 0 ? new Map() : undefined;

@@ -68,7 +68,7 @@ function complementSource(set: CharSet): string {
 /** A character class as RegExp source: `[]` matches nothing and `[^]` everything. */
 function setSource(set: CharSet): string {
   let source = '';
-  for (let from = set.indexOf(1); from >= 0; ) {
+  for (let from = set.indexOf(1); from >= 0;) {
     const end = set.indexOf(0, from);
     const to = end < 0 ? 255 : end - 1;
     if (from === 0 && to === 255) return '[^]';

@@ -94,7 +94,7 @@ const MAX_FLAGS = 5;
 function parseFormat(text: string): ParsedFormat {
   const directives: Directive[] = [];
   let before = '';
-  for (let at = 0; at < text.length && directives.length < MAX_DIRECTIVES; ) {
+  for (let at = 0; at < text.length && directives.length < MAX_DIRECTIVES;) {
     const percent = text.indexOf('%', at);
     if (percent < 0) return { directives, trailingText: before + text.slice(at) };
     before += text.slice(at, percent);

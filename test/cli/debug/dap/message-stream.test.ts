@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { encodeMessage, MessageReader } from '../../../../src/cli/debug/dap/message-stream.ts';
 
-it('parses the same messages however the input is split into chunks', () => {
+it('parses the same messages however the input is split into chunks', async () => {
   const message = fc.record({
     seq: fc.nat(),
     type: fc.constant('request'),
     command: fc.string({ unit: 'grapheme' }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(message, { maxLength: 5 }), fc.integer({ min: 1, max: 40 }), (messages, size) => {
       const input = Buffer.from(messages.map(encodeMessage).join(''));
       const reader = new MessageReader();

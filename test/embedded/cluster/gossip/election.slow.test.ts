@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Simulation } from '../../../support/cluster/simulation.ts';
 import { quickOrFull } from '../../../support/effort.ts';
@@ -89,8 +89,8 @@ const fault = fc.oneof(
 const faults = fc.array(fc.record({ fault, ms: fc.integer({ min: 10, max: 4000 }) }), { maxLength: 12 });
 
 describe('random node and link failures', () => {
-  it('never produce two masters in one epoch, and all nodes converge after recovery', () => {
-    fc.assert(
+  it('never produce two masters in one epoch, and all nodes converge after recovery', async () => {
+    await fc.assert(
       fc.property(faults, fc.integer(), (events, seed) => {
         const simulation = new Simulation({ masters: MASTERS, replicas: NODES / MASTERS - 1, seed });
         const served = new Map<number, string>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { hashSlotOf } from '../../../../src/base/cluster/hash-slot.ts';
@@ -8,10 +8,10 @@ import { Engine } from '../../../../src/embedded/engine/engine.ts';
 const SLOT = hashSlotOf(bytes('a'));
 
 describe('SlotKeyIndex (index of keys by hash slot)', () => {
-  it('lists keys newest first after any sequence of additions and deletions', () => {
+  it('lists keys newest first after any sequence of additions and deletions', async () => {
     const names = ['{a}1', '{a}2', '{a}3', 'b', 'c'];
     const step = fc.record({ name: fc.constantFrom(...names), isAdded: fc.boolean(), isAsked: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step), (steps) => {
         const engine = new Engine();
         const index = new SlotKeyIndex(engine.core.keyspace.databases[0]!, engine.core.world);

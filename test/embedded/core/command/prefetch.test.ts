@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Engine } from '../../../../src/index.ts';
 
@@ -10,14 +10,14 @@ const keys = fc.array(
   { minLength: 1, maxLength: 40 },
 );
 
-it('multi-key commands match their single-key equivalents, even with missing or repeated keys', () => {
+it('multi-key commands match their single-key equivalents, even with missing or repeated keys', async () => {
   const together = new Engine();
   const pairs = Array.from({ length: KEYS }, (_, i) => [`key:${i}`, `${i}`]).flat();
   together.call('MSET', ...pairs);
   const apart = together.fork();
   const each = (command: string, names: readonly string[]) =>
     names.map((name) => Number(apart.call(command, name))).reduce((sum, n) => sum + n, 0);
-  fc.assert(
+  await fc.assert(
     fc.property(keys, keys, keys, (stored, removed, read) => {
       together.call('MSET', ...stored.flatMap((name, i) => [name, `new ${i}`]));
       for (const [i, name] of stored.entries()) apart.call('SET', name, `new ${i}`);

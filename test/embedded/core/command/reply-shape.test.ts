@@ -1,11 +1,11 @@
 /** Checks the reply types declared in the command table against real replies. */
-import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { commandTable } from '../../../../src/embedded/commands/table.ts';
 import { type Command, FLAGS } from '../../../../src/embedded/core/command/command.ts';
 import { parseReplyNotation, type ReplyShape } from '../../../../src/embedded/core/command/reply-shape.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
+import { sampleOf } from '../../../support/property.ts';
 import { quickSample } from '../../../support/quick-sample.ts';
 import { SEED } from '../../../support/seed.ts';
 import { parseFrame, type RespNode } from '../../../support/wire/resp-frame.ts';
@@ -97,7 +97,7 @@ function sampleRequests(command: Command, keys: readonly string[]): readonly (re
     ...(command.group === 'json' && { path: ['$', '$.a', '.a', '$.none'], value: ['1'] }),
     ...ARGUMENTS_BY_COMMAND[command.name],
   });
-  const samples = fc.sample(requests, { numRuns: 25, seed: Number(SEED) });
+  const samples = sampleOf(requests, { numRuns: 25, seed: Number(SEED) });
   return [...new Map(samples.map((argv) => [String(argv), argv])).values()];
 }
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { INVALID_CURSOR, SYNTAX_ERROR } from '../../../../src/base/error-reply.ts';
@@ -50,8 +50,8 @@ describe('SCAN cursors', () => {
     expect([' 7', '+7', '-0'].map((text) => cursorArg(bytes(text), newer))).toEqual([7, 7, 0]);
   });
 
-  it('round-trip through a reply and the next request', () => {
-    fc.assert(
+  it('round-trip through a reply and the next request', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (cursor) => {
         const [text] = scanReply(Math.abs(cursor), []) as unknown as [string];
         expect(cursorArg(bytes(text), DEFAULT_BEHAVIOUR)).toBe(Math.abs(cursor));

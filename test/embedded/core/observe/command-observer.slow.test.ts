@@ -19,7 +19,7 @@ it('adds a slow script to the slow log, however it is called', async () => {
 it('does not log a fast script, and logs nothing when the slow log is disabled', () => {
   const engine = new Engine();
   // A slow machine can make any script slow, so repeat it until it has been measured as fast.
-  for (let elapsedMs = Number.POSITIVE_INFINITY; elapsedMs >= 9; ) {
+  for (let elapsedMs = Number.POSITIVE_INFINITY; elapsedMs >= 9;) {
     const startMs = performance.now();
     engine.call('SLOWLOG', 'RESET');
     engine.eval('return 1');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Histogram } from '../../../../src/embedded/core/observe/histogram.ts';
 
@@ -11,9 +11,9 @@ it('uses the same bucket boundaries as redis-server', () => {
   expect(histogram.cumulativeCounts().at(-1)?.cumulativeCount).toBe(1001);
 });
 
-it('reports every percentile to within 1%', () => {
+it('reports every percentile to within 1%', async () => {
   const duration = fc.integer({ min: 1, max: 1e9 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(duration, { minLength: 1, maxLength: 50 }),
       fc.integer({ min: 1, max: 100 }),

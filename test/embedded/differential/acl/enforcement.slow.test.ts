@@ -3,12 +3,12 @@ import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createServerFiles } from '../../../../src/cli/serve/server-files.ts';
 import type { CompatServer } from '../../../../src/embedded/compat/compat.ts';
 import { FLAGS } from '../../../../src/embedded/core/command/command.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { sampleOf } from '../../../support/property.ts';
 import { NEWER_SERVERS } from '../../../support/redis/newer-server.ts';
 import { isInstalled, RawConnection, requireOracle, type ServerName } from '../../../support/redis/oracle.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
@@ -238,7 +238,7 @@ describe('a client without the password', () => {
     const before = await describeState();
     const commands = [...new Engine().core.commands.values()].flatMap((each) => each.subcommands ?? [each]);
     for (const command of commands.filter(({ name }) => name !== 'quit' && name !== 'reset')) {
-      const [request = []] = fc.sample(requestsOf(command, {}), { seed: 1, numRuns: 1 });
+      const [request = []] = sampleOf(requestsOf(command, {}), { seed: 1, numRuns: 1 });
       // A longer request is a protocol error before authentication.
       expect(await client.connection.call(...request.slice(0, 10)), command.fullName).toMatch(/^-/);
     }

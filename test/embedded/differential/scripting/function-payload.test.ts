@@ -1,5 +1,5 @@
 /** Compares FUNCTION DUMP and RESTORE with redis-server, and exchanges payloads between the two. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
@@ -133,7 +133,7 @@ describe.skipIf(!oracleAvailable)(
 
     it('random libraries can be restored in both directions', async () => {
       await fc.assert(
-        fc.asyncProperty(libraries, async (sources) => {
+        fc.property(libraries, async (sources) => {
           const ours = new EngineConnection(new Engine({ compat: REFERENCE_COMPAT }));
           await theirs.call('FUNCTION', 'FLUSH');
           for (const each of sources)

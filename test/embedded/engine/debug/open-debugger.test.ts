@@ -1,5 +1,5 @@
 /** Tests stepping forward and backward through a script, with a copy of the engine's data as it was at each position. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { ErrorReply } from '../../../../src/base/reply.ts';
@@ -75,8 +75,8 @@ describe('stepping through a script', () => {
     expect(script.line).toBe(4);
   });
 
-  it('stepping back restores the previous line and variables', () => {
-    fc.assert(
+  it('stepping back restores the previous line and variables', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 17 }), fc.integer({ min: 1, max: 17 }), (forward, back) => {
         const script = debug(SCRIPT);
         const places = [`${script.line}`];

@@ -5,11 +5,11 @@
 import { spawn } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import fc from 'fast-check';
 import { FLAGS } from '../../../../src/embedded/core/command/command.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { buildCommandLine, captureOutput } from '../../../support/cli/command-line.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
+import { sampleOf } from '../../../support/property.ts';
 import { requestsOf, type Vocabulary } from '../../fuzz/row-grammar.ts';
 
 const SERVER = fileURLToPath(new URL('server.mjs', import.meta.url));
@@ -94,7 +94,7 @@ export function jobsFor(shape: Shape): readonly Job[] {
     if (!groups.split(' ').includes(group) || isConstant || name === 'migrate') return [];
     if (!isWrite && (mask & FLAGS.readonly) === 0) return [];
     let [argv, longest]: [readonly string[] | undefined, number] = [undefined, 0];
-    for (const request of fc.sample(requestsOf(command, GREEDY), { seed: 1, numRuns: isWrite ? 60 : 200 })) {
+    for (const request of sampleOf(requestsOf(command, GREEDY), { seed: 1, numRuns: isWrite ? 60 : 200 })) {
       const reply = [['MULTI'], request, ['EXEC']].map((each) => connection.call(each)).join('');
       if (isWrite && !/^-/m.test(reply)) engine.restore(snapshot);
       if (!/^-/m.test(reply) && reply.length > longest) [argv, longest] = [request, reply.length];

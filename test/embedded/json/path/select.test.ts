@@ -1,5 +1,5 @@
 /** JSONPath, legacy paths and the regular expressions in filters. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { Regex } from '../../../../src/embedded/json/path/regex.ts';
@@ -48,7 +48,7 @@ describe('paths', () => {
 });
 
 describe('regular expressions', () => {
-  it(`match the same strings as JavaScript's RegExp (SEED=${SEED})`, () => {
+  it(`match the same strings as JavaScript's RegExp (SEED=${SEED})`, async () => {
     const { pattern } = fc.letrec<{ pattern: string }>((tie) => ({
       pattern: fc.oneof(
         { maxDepth: 3 },
@@ -60,7 +60,7 @@ describe('regular expressions', () => {
       ),
     }));
     const text = fc.string({ unit: fc.constantFrom(...'ab1 '), maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(pattern, text, (source, input) => {
         expect(new Regex(source).test(input, () => {})).toBe(new RegExp(source).test(input));
       }),

@@ -29,8 +29,8 @@ describe('JSON text', () => {
     expect(() => reformat(text)).toThrow(refusal(error)),
   );
 
-  it(`causes no unexpected failure in 1,000 rounds of fuzzing with random documents and paths (SEED=${SEED})`, () => {
-    expect(() => fuzzJson(Number(SEED), 1000)).not.toThrow();
+  it(`causes no unexpected failure in 1,000 rounds of fuzzing with random documents and paths (SEED=${SEED})`, async () => {
+    await expect(fuzzJson(Number(SEED), 1000)).resolves.toBeUndefined();
   });
 });
 

@@ -1,10 +1,11 @@
 /** Compares the incrementally tracked data size with the size measured from scratch. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import type { Command } from '../../../../src/embedded/core/command/command.ts';
 import { Engine } from '../../../../src/index.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
+import { sampleOf } from '../../../support/property.ts';
 
 /** Returns the tracked size and the size measured from scratch. */
 function sizes(engine: Engine): { readonly kept: number; readonly measured: number } {
@@ -48,8 +49,8 @@ const write = fc.oneof(
 );
 
 describe('the incrementally tracked data size', () => {
-  it('is exact after every change to small values', () => {
-    fc.assert(
+  it('is exact after every change to small values', async () => {
+    await fc.assert(
       fc.property(fc.array(write, { maxLength: 60 }), (writes) => {
         const engine = new Engine();
         engine.call('CONFIG', 'SET', 'maxmemory', '100gb');
@@ -65,7 +66,7 @@ describe('the incrementally tracked data size', () => {
   it('stays close to the measured size while large values change', () => {
     const engine = new Engine();
     engine.call('CONFIG', 'SET', 'maxmemory', '100gb');
-    for (const argv of fc.sample(write, 20_000)) run(engine, argv);
+    for (const argv of sampleOf(write, { numRuns: 20_000 })) run(engine, argv);
     const { kept, measured } = sizes(engine);
     expect(kept / measured).toBeGreaterThan(0.9);
     expect(kept / measured).toBeLessThan(1.1);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../../src/base/bytes.ts';
 import { StringPool } from '../../../../src/base/structs/string-pool.ts';
@@ -86,8 +86,8 @@ function expectSame(hash: HashValue, model: Model): void {
 }
 
 describe('HashValue', () => {
-  it('matches a Map after any writes, including the order while it is a listpack', () => {
-    fc.assert(
+  it('matches a Map after any writes, including the order while it is a listpack', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 120, size: 'max' }), (steps) => {
         const hash = new HashValue();
         const model = new Model();
@@ -98,8 +98,8 @@ describe('HashValue', () => {
     );
   });
 
-  it('clones are independent of the original', () => {
-    fc.assert(
+  it('clones are independent of the original', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), fc.array(step, { maxLength: 40 }), (before, after) => {
         const hash = new HashValue();
         const model = new Model();

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../../src/base/bytes.ts';
 import { ListValue, type Side } from '../../../../src/embedded/keyspace/value/list.ts';
@@ -54,8 +54,8 @@ function apply(list: ListValue, model: ByteString[], [kind, ...args]: Step): voi
 }
 
 describe('ListValue', () => {
-  it('matches an array after any sequence of writes', () => {
-    fc.assert(
+  it('matches an array after any sequence of writes', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 150, size: 'max' }), (steps) => {
         const list = new ListValue();
         const model: ByteString[] = [];

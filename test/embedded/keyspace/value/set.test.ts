@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../../src/base/bytes.ts';
 import { SetValue } from '../../../../src/embedded/keyspace/value/set.ts';
@@ -46,8 +46,8 @@ function applyWrites(steps: readonly (readonly [string, ByteString, number])[]) 
 }
 
 describe('SetValue', () => {
-  it('matches a Set after any sequence of writes, in every encoding', () => {
-    fc.assert(
+  it('matches a Set after any sequence of writes, in every encoding', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const { set, model, wasTable } = applyWrites(steps);
         expect(set.size).toBe(model.size);
@@ -62,8 +62,8 @@ describe('SetValue', () => {
     );
   });
 
-  it('keeps an intset in numeric order', () => {
-    fc.assert(
+  it('keeps an intset in numeric order', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const { set } = applyWrites(steps);
         if (set.encoding() !== 'intset') return;
@@ -73,8 +73,8 @@ describe('SetValue', () => {
     );
   });
 
-  it('clones are independent of the original', () => {
-    fc.assert(
+  it('clones are independent of the original', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), fc.array(member), (steps, more) => {
         const { set, model } = applyWrites(steps);
         const copy = set.clone();
@@ -88,8 +88,8 @@ describe('SetValue', () => {
     );
   });
 
-  it('a scan returns each member once if the set does not change', () => {
-    fc.assert(
+  it('a scan returns each member once if the set does not change', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.integer({ min: 1, max: 5 }), (steps, count) => {
         const { set, model } = applyWrites(steps);
         const seen: ByteString[] = [];

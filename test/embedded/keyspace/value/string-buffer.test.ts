@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { StringBuffer } from '../../../../src/embedded/keyspace/value/string-buffer.ts';
@@ -38,8 +38,8 @@ function applied(text: string, each: Edit): string {
 }
 
 describe('StringBuffer', () => {
-  it('matches a plain string after the same edits', () => {
-    fc.assert(
+  it('matches a plain string after the same edits', async () => {
+    await fc.assert(
       fc.property(content, fc.array(edit, { maxLength: 12 }), offset, offset, (start, edits, from, to) => {
         const buffer = new StringBuffer(bytes(start));
         let model = start;
@@ -55,8 +55,8 @@ describe('StringBuffer', () => {
     );
   });
 
-  it('clones are independent of the original', () => {
-    fc.assert(
+  it('clones are independent of the original', async () => {
+    await fc.assert(
       fc.property(content, fc.array(edit, { maxLength: 4 }), edit, (start, edits, last) => {
         const buffer = new StringBuffer(bytes(start));
         for (const each of edits) apply(buffer, each);

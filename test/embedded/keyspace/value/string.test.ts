@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { SetValue } from '../../../../src/embedded/keyspace/value/set.ts';
@@ -23,8 +23,8 @@ const anyStringValue: fc.Arbitrary<readonly [StringValue, string]> = fc.oneof(
 );
 
 describe('a string value', () => {
-  it('has the same contents in each of its representations', () => {
-    fc.assert(
+  it('has the same contents in each of its representations', async () => {
+    await fc.assert(
       fc.property(anyStringValue, fc.nat(20), fc.nat(20), ([value, text], start, end) => {
         expect(textOf(value)).toBe(text);
         expect(stringLength(value)).toBe(text.length);
@@ -35,8 +35,8 @@ describe('a string value', () => {
     );
   });
 
-  it('is an integer only if it is a canonical 64-bit decimal number', () => {
-    fc.assert(
+  it('is an integer only if it is a canonical 64-bit decimal number', async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 65n), max: 2n ** 65n }), (value) => {
         const read = integerOf(bytes(String(value)));
         const fits = BigInt.asIntN(64, value) === value;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes, compareBytes } from '../../../../src/base/bytes.ts';
 import { Config } from '../../../../src/embedded/core/parameter/config.ts';
@@ -72,8 +72,8 @@ const passes = ([a]: Entry, bound: number, inclusive: boolean): boolean =>
   a > bound || (inclusive && a === bound);
 
 describe('ZSetValue', () => {
-  it('matches a sorted array after any sequence of writes, in every encoding', () => {
-    fc.assert(
+  it('matches a sorted array after any sequence of writes, in every encoding', async () => {
+    await fc.assert(
       fc.property(steps, (writes) => {
         const { zset, model, wasTree } = applyWrites(writes);
         const sorted = inOrder(model);
@@ -97,8 +97,8 @@ describe('ZSetValue', () => {
     );
   });
 
-  it('finds the ranks of any score range', () => {
-    fc.assert(
+  it('finds the ranks of any score range', async () => {
+    await fc.assert(
       fc.property(steps, score, score, fc.boolean(), fc.boolean(), (writes, min, max, minEx, maxEx) => {
         const { zset, model } = applyWrites(writes);
         const { start, stop } = zset.ranksInScoreRange({
@@ -115,7 +115,7 @@ describe('ZSetValue', () => {
     );
   });
 
-  it('finds the ranks of any lexicographic range when all scores are equal', () => {
+  it('finds the ranks of any lexicographic range when all scores are equal', async () => {
     const bound = fc.oneof(
       fc.constantFrom<LexBound>(
         { kind: '-', member: bytes(''), inclusive: false },
@@ -124,7 +124,7 @@ describe('ZSetValue', () => {
       fc.record({ kind: fc.constant('member' as const), member, inclusive: fc.boolean() }),
     );
     const rank = ({ kind }: LexBound): number => (kind === '-' ? -1 : kind === '+' ? 1 : 0);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(member, { maxLength: 40, size: 'max' }),
         bound,
@@ -148,8 +148,8 @@ describe('ZSetValue', () => {
     );
   });
 
-  it('building from sorted entries is equivalent to adding them one by one', () => {
-    fc.assert(
+  it('building from sorted entries is equivalent to adding them one by one', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(score, member), { maxLength: 30, size: 'max' }), (pairs) => {
         const model = new Map(pairs.map(([value, name]) => [name, value]));
         const sorted = inOrder(model);
@@ -167,8 +167,8 @@ describe('ZSetValue', () => {
     );
   });
 
-  it('clones are independent of the original', () => {
-    fc.assert(
+  it('clones are independent of the original', async () => {
+    await fc.assert(
       fc.property(steps, fc.array(fc.tuple(score, member)), (writes, more) => {
         const { zset, model } = applyWrites(writes);
         const copy = zset.clone();
@@ -183,8 +183,8 @@ describe('ZSetValue', () => {
     );
   });
 
-  it('a scan returns each entry once if the set does not change', () => {
-    fc.assert(
+  it('a scan returns each entry once if the set does not change', async () => {
+    await fc.assert(
       fc.property(steps, fc.integer({ min: 1, max: 5 }), (writes, count) => {
         const { zset, model } = applyWrites(writes);
         const seen: ByteString[] = [];

@@ -5,7 +5,7 @@
 
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
@@ -211,7 +211,7 @@ function forRandomSteps(
     'wait half a second',
   );
   const steps = fc.array(step, { maxLength: 40, size: 'max' });
-  return fc.assert(fc.asyncProperty(steps, check), { numRuns: quickOrFull(quickRuns, 100 * quickRuns) });
+  return fc.assert(fc.property(steps, check), { numRuns: quickOrFull(quickRuns, 100 * quickRuns) });
 }
 
 describe.each(quickSample(['everysec', 'always'], 1))(

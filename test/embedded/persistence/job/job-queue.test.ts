@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
@@ -71,7 +71,7 @@ it('any sequence of commands, at any stage of the running jobs, leaves files tha
     failsIn: fc.option(fc.integer({ min: 1, max: 30 }), { freq: 2 }),
   });
   const stop = fc.constantFrom(...(Object.keys(STOPS) as (keyof typeof STOPS)[]));
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.boolean(),
     fc.array(step, { maxLength: 8 }),
     stop,

@@ -59,7 +59,7 @@ describe('a snapshot keeps', () => {
       times(1_500, (index) => `XADD ${key} ${index + 1}-0 f ${'x'.repeat(400)}`);
     const engine = createEngine([...entries('a'), ...entries('b')]);
     const aborted = new DatasetWriter(engine.core);
-    for (let bytes = 0; bytes < 100_000; ) bytes += aborted.next()?.length ?? 0;
+    for (let bytes = 0; bytes < 100_000;) bytes += aborted.next()?.length ?? 0;
     aborted.end();
     for (const key of ['a', 'b']) engine.call('XDEL', key, '1-0', '1400-0');
     await using loaded = await Engine.load(writeRdbSync(engine.core), { compat });

@@ -1,4 +1,4 @@
-/** Changes a process's user with `setuid()`, which Node 20 disables if it is built with a shared libuv, as on conda-forge. */
+/** Changes a process's user with `setuid()`. */
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

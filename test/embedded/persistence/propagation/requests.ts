@@ -1,5 +1,5 @@
 /** Random requests for every command in the table that reads or writes data, made from its declared syntax. */
-import type fc from 'fast-check';
+import type * as fc from 'fast-check';
 import { type Command, FLAGS } from '../../../../src/embedded/core/command/command.ts';
 import type { Core } from '../../../../src/embedded/core/core.ts';
 import { requestsOf, type Vocabulary } from '../../fuzz/row-grammar.ts';

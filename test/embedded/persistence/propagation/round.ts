@@ -7,7 +7,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import fc from 'fast-check';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { loadAofInto } from '../../../../src/cli/data/aof-contents.ts';
 import type { CompatServer } from '../../../../src/embedded/compat/compat.ts';
@@ -16,6 +15,7 @@ import type { Core } from '../../../../src/embedded/core/core.ts';
 import type { InProcessReplication } from '../../../../src/embedded/core/port/replication.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
+import { sampleOf } from '../../../support/property.ts';
 import { type Detail, describeData } from './describe-data.ts';
 import {
   DEBUG_REQUESTS,
@@ -91,7 +91,7 @@ export function ineffectiveCommands(): readonly string[] {
   };
   return writes
     .filter(
-      (command) => !fc.sample(requestsFor(command, payloads), { seed: 1, numRuns: 60 }).some(isEffective),
+      (command) => !sampleOf(requestsFor(command, payloads), { seed: 1, numRuns: 60 }).some(isEffective),
     )
     .map(({ fullName }) => fullName);
 }
@@ -110,7 +110,7 @@ function generateSteps({ compat, seed, samples }: Search): readonly Step[] {
   const requests = dataCommands(engine.core).flatMap((command, index) => {
     // Reads can only expire keys, and a flush leaves little for the following steps to do.
     const isRare = (command.mask & FLAGS.write) === 0 || command.name.startsWith('flush');
-    return fc.sample(requestsFor(command, payloads), {
+    return sampleOf(requestsFor(command, payloads), {
       seed: seed + index,
       numRuns: Math.ceil(samples / (isRare ? 10 : 1)),
     });

@@ -1,8 +1,8 @@
 /** Derives requests from the command table that together store every kind of value: one for each option of each write command. */
-import fc from 'fast-check';
 import type { CompatServer } from '../../../../src/embedded/compat/compat.ts';
 import { FLAGS } from '../../../../src/embedded/core/command/command.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
+import { sampleOf } from '../../../support/property.ts';
 import { dataCommands, type Request, requestsFor, SEED_DATA } from './requests.ts';
 import { seeded } from './round.ts';
 
@@ -29,7 +29,7 @@ export function findEffectiveRequests(compat: CompatServer | undefined): readonl
   const writes = dataCommands(engine.core).filter(({ mask }) => (mask & FLAGS.write) !== 0);
   return writes.flatMap((command) => {
     const covered = new Set<string>();
-    const samples = fc.sample(requestsFor(command, payloads), { seed: 1, numRuns: SAMPLES_PER_COMMAND });
+    const samples = sampleOf(requestsFor(command, payloads), { seed: 1, numRuns: SAMPLES_PER_COMMAND });
     return samples.filter((request) => {
       const options = request.filter((word) => OPTION_PATTERN.test(word));
       if (options.every((option) => covered.has(option)) || !isEffective(request)) return false;

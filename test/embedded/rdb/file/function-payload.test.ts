@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { ErrorReply } from '../../../../src/base/reply.ts';
@@ -20,8 +20,8 @@ function outcome(payload: string): { sources: string[]; complaint?: string } {
 }
 
 describe('a FUNCTION DUMP payload', () => {
-  it('round-trips the library sources in order', () => {
-    fc.assert(
+  it('round-trips the library sources in order', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string({ unit: 'binary-ascii', maxLength: 200 })), (sources) => {
         expect(outcome(writeLibraries(sources.map(bytes)))).toEqual({ sources });
       }),
@@ -61,10 +61,10 @@ describe('a FUNCTION DUMP payload', () => {
     expect(outcome(payload)).toEqual({ sources, complaint });
   });
 
-  it('never causes an unexpected exception, whatever its bytes', () => {
+  it('never causes an unexpected exception, whatever its bytes', async () => {
     const opcode = fc.constantFrom(0xf5, 0xf5, 0xf5, 0xf6, 0);
     const content = fc.array(fc.tuple(opcode, fc.uint8Array({ maxLength: 12 })), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(content, (pieces) => {
         const payload = withChecksum(...pieces.flatMap(([first, rest]) => [first, ...rest]));
         expect(outcome(payload).sources.length).toBeLessThanOrEqual(60);

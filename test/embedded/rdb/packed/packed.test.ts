@@ -1,5 +1,5 @@
 /** Tests that the packed encodings round-trip, and that invalid bytes only ever cause a corruption error. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../../src/base/bytes.ts';
 import { readIntset, writeIntset } from '../../../../src/embedded/rdb/packed/intset.ts';
@@ -27,8 +27,8 @@ function listpackOf(items: readonly ByteString[]): Buffer {
 }
 
 describe('a listpack', () => {
-  it('round-trips any items', () => {
-    fc.assert(
+  it('round-trips any items', async () => {
+    await fc.assert(
       fc.property(fc.array(text, { maxLength: 30 }), (items) => {
         expect(readListpack(listpackOf(items), 0)).toEqual(items);
       }),
@@ -52,9 +52,9 @@ describe('a listpack', () => {
 });
 
 describe('an intset', () => {
-  it('round-trips any 64-bit integers', () => {
+  it('round-trips any 64-bit integers', async () => {
     const member = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.oneof(member, fc.bigInt({ min: -40_000n, max: 40_000n }))), (members) => {
         const sorted = members
           .toSorted((a, b) => (a < b ? -1 : 1))
@@ -71,28 +71,37 @@ const READERS = { listpack: readListpack, ziplist: readZiplist, zipmap: readZipm
 const ZIPLIST = Buffer.from('170000001100000003000001610302fd0000000000ff', 'hex');
 
 describe('corrupted bytes', () => {
-  it.each(Object.entries(READERS))('either parse as a %s or throw a corruption error', (_name, read) => {
-    const good = [listpackOf(['a', '5000', 'x'.repeat(70)].map(bytes)), writeIntset([1, 2, 70_000]), ZIPLIST];
-    const bad = fc
-      .tuple(
-        fc.constantFrom(...good),
-        fc.array(fc.tuple(fc.nat(100), fc.nat(255)), { maxLength: 4 }),
-        fc.nat(100),
-      )
-      .map(([content, changes, cut]) => {
-        const changed = Buffer.from(content.subarray(0, Math.max(0, content.length - (cut > 20 ? 0 : cut))));
-        for (const [at, value] of changes) if (at < changed.length) changed[at] = value;
-        return changed;
-      });
-    fc.assert(
-      fc.property(fc.oneof(bad, fc.uint8Array({ maxLength: 60 }).map(Buffer.from)), (content) => {
-        try {
-          expect(read(content as Buffer, 0).length).toBeLessThanOrEqual(content.length);
-        } catch (error) {
-          expect(error).toBeInstanceOf(RdbCorruptionError);
-        }
-      }),
-      { numRuns: quickRuns(3000) },
-    );
-  });
+  it.each(Object.entries(READERS))(
+    'either parse as a %s or throw a corruption error',
+    async (_name, read) => {
+      const good = [
+        listpackOf(['a', '5000', 'x'.repeat(70)].map(bytes)),
+        writeIntset([1, 2, 70_000]),
+        ZIPLIST,
+      ];
+      const bad = fc
+        .tuple(
+          fc.constantFrom(...good),
+          fc.array(fc.tuple(fc.nat(100), fc.nat(255)), { maxLength: 4 }),
+          fc.nat(100),
+        )
+        .map(([content, changes, cut]) => {
+          const changed = Buffer.from(
+            content.subarray(0, Math.max(0, content.length - (cut > 20 ? 0 : cut))),
+          );
+          for (const [at, value] of changes) if (at < changed.length) changed[at] = value;
+          return changed;
+        });
+      await fc.assert(
+        fc.property(fc.oneof(bad, fc.uint8Array({ maxLength: 60 }).map(Buffer.from)), (content) => {
+          try {
+            expect(read(content as Buffer, 0).length).toBeLessThanOrEqual(content.length);
+          } catch (error) {
+            expect(error).toBeInstanceOf(RdbCorruptionError);
+          }
+        }),
+        { numRuns: quickRuns(3000) },
+      );
+    },
+  );
 });

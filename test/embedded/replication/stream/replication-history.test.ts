@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Backlog } from '../../../../src/embedded/replication/stream/backlog.ts';
 import { ReplicationHistory } from '../../../../src/embedded/replication/stream/replication-history.ts';
@@ -12,12 +12,12 @@ function historyOf(): ReplicationHistory {
 }
 
 describe('the replication backlog', () => {
-  it('contains the most recent bytes after any appends and resizes', () => {
+  it('contains the most recent bytes after any appends and resizes', async () => {
     const step = fc.oneof(
       { weight: 9, arbitrary: fc.record({ append: fc.nat(60_000) }) },
       { weight: 1, arbitrary: fc.record({ resize: fc.integer({ min: 1, max: 100_000 }) }) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 100_000 }), fc.array(step, { maxLength: 20 }), (limit, steps) => {
         const backlog = new Backlog(limit);
         let written = Buffer.alloc(0);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { StreamReader } from '../../../../src/embedded/replication/stream/stream-reader.ts';
@@ -17,9 +17,9 @@ const command: fc.Arbitrary<StreamCommand> = fc
   })
   .filter(({ argv }) => !/^(multi|exec|select)$/i.test(argv[0] as string));
 
-it('parses the same commands and transactions however the stream is chunked', () => {
+it('parses the same commands and transactions however the stream is chunked', async () => {
   const units = fc.array(fc.array(command, { minLength: 1, maxLength: 3 }), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(units, fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1 }), (written, lengths) => {
       const stream = new CommandStream('replicas');
       for (const unit of written) stream.addCommands(unit);

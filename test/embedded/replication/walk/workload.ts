@@ -2,11 +2,12 @@
  * The walk's random writes. Most are derived from the command table, and run directly, in a transaction, in a script or
  * in a function. The rest are written by hand, for what a single request can't reach.
  */
-import fc from 'fast-check';
+import type * as fc from 'fast-check';
 import { bytes } from '../../../../src/base/bytes.ts';
 import type { CompatServer } from '../../../../src/embedded/compat/compat.ts';
 import { type Command, FLAGS } from '../../../../src/embedded/core/command/command.ts';
 import { keyPositions } from '../../../../src/embedded/core/command/key-spec.ts';
+import { sampleOf } from '../../../support/property.ts';
 import {
   dataCommands,
   RELAY,
@@ -174,7 +175,7 @@ export class Workload {
   };
 
   #sample(arbitraries: readonly fc.Arbitrary<Request>[]): readonly Request[] {
-    return fc.sample(this.#dice.pick(arbitraries), { seed: this.#dice.below(2 ** 30), numRuns: 1 });
+    return sampleOf(this.#dice.pick(arbitraries), { seed: this.#dice.below(2 ** 30), numRuns: 1 });
   }
 
   #refill(): readonly Request[] {

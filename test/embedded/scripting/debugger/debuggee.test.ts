@@ -2,7 +2,7 @@
  * Tests a script that pauses before a line, continues and steps back. Its commands run once, or again on recreated
  * data.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../../src/base/bytes.ts';
 import { DEFAULT_BEHAVIOUR } from '../../../../src/embedded/compat/compat.ts';
@@ -132,11 +132,11 @@ return x`);
 });
 
 describe('stepping back', () => {
-  it('returns to any earlier step without running a command twice', () => {
+  it('returns to any earlier step without running a command twice', async () => {
     const debuggee = debug(SCRIPT);
     const places = stepToEnd(debuggee).slice(0, -1);
     const { length } = counter.called;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: places.length }), { maxLength: 5 }), (steps) => {
         for (const step of steps) {
           debuggee.rewindTo(step);

@@ -1,5 +1,5 @@
 /** Tests that fuzzer-generated Lua scripts return the same reply in the debugger, even after stepping back. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../../src/base/bytes.ts';
 import { ErrorReply, type Reply } from '../../../../src/base/reply.ts';
@@ -33,8 +33,8 @@ function evaluate(source: ByteString): Reply | undefined {
 /** In the debugger, redis.breakpoint returns true. */
 const mayDiffer = (source: string): boolean => source.includes('breakpoint');
 
-it('random scripts return the same reply in the debugger as without it', () => {
-  fc.assert(
+it('random scripts return the same reply in the debugger as without it', async () => {
+  await fc.assert(
     fc.property(luaProgram, fc.nat(), ({ source, isCorrupted }, randomNumber) => {
       fc.pre(!isCorrupted && !mayDiffer(source));
       const expected = evaluate(bytes(source));

@@ -1,6 +1,6 @@
 /** Tests function behaviour that the differential tests cannot cover: time, randomness, forks and untrusted payloads. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { ManualWorld } from '../../../../src/base/world.ts';
@@ -109,7 +109,7 @@ describe('FUNCTION RESTORE', () => {
   const damage = fc.record({ at: fc.nat(200), byte: fc.nat(255) });
   const policies = fc.constantFrom('APPEND', 'REPLACE', 'FLUSH');
 
-  it('is atomic for any payload', () => {
+  it('is atomic for any payload', async () => {
     const engine = withCounter();
     const state = () => JSON.stringify(engine.call('FUNCTION', 'LIST', 'WITHCODE'));
     const property = fc.property(
@@ -128,7 +128,7 @@ describe('FUNCTION RESTORE', () => {
         }
       },
     );
-    fc.assert(property, { numRuns: quickOrSlow(100, 1000) });
+    await fc.assert(property, { numRuns: quickOrSlow(100, 1000) });
   });
 });
 

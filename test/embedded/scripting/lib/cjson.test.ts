@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes, fromText, toText } from '../../../../src/base/bytes.ts';
 import { decodeJson } from '../../../../src/embedded/scripting/lib/cjson-decode.ts';
@@ -24,10 +24,10 @@ function toJs(value: LuaValue): unknown {
 const document = fc.json({ stringUnit: codePoint, maxDepth: 4 }).map((text) => fromText(text));
 
 describe('cjson', () => {
-  it('round-trips any JSON document', () => {
+  it('round-trips any JSON document', async () => {
     const options = { ...createDefaultOptions(), sparseRatio: 0 };
     const encoder = new JsonEncoder(host, options);
-    fc.assert(
+    await fc.assert(
       fc.property(document, (text) => {
         const once = encoder.encode(decodeJson(host, text, options, fast));
         const twice = encoder.encode(decodeJson(host, bytes(once), options, fast));
@@ -37,9 +37,9 @@ describe('cjson', () => {
     );
   });
 
-  it('decodes the same with the fast decoder as with the full one', () => {
+  it('decodes the same with the fast decoder as with the full one', async () => {
     const options = { ...createDefaultOptions(), decodeMaxDepth: 1000 };
-    fc.assert(
+    await fc.assert(
       fc.property(document, (text) => {
         const plain = fast.decode(text, 1000);
         fc.pre(plain !== NEEDS_FALLBACK);
@@ -60,7 +60,7 @@ describe('cjson', () => {
       expect(toJs(fast.decode(texts[i % 2]!, 9) as LuaValue)).toEqual(first[i % 2]);
   });
 
-  it('decodes escape sequences at any position in a long string', () => {
+  it('decodes escape sequences at any position in a long string', async () => {
     const part = fc.constantFrom(
       '\\n',
       '\\"',
@@ -72,7 +72,7 @@ describe('cjson', () => {
       'plain text',
     );
     const parts = fc.array(part, { minLength: 1, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(parts, fc.nat(20_000), fc.nat(20), (escaped, before, times) => {
         const strings = [
           escaped.join('').repeat(times * 100),

@@ -1,5 +1,5 @@
 /** Tests scripts that recurse deeply enough to overflow the JavaScript stack. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
@@ -22,9 +22,9 @@ function writer(call: string, locals: number): string {
 }
 
 describe('when a script overflows the JavaScript stack', () => {
-  it('no command is half-applied: every write is also propagated', () => {
+  it('no command is half-applied: every write is also propagated', async () => {
     const shape = fc.tuple(fc.constantFrom(...COMMANDS), fc.nat({ max: 30 }), fc.nat({ max: 400 }));
-    fc.assert(
+    await fc.assert(
       fc.property(shape, ([[call, size], locals, before]) => {
         const engine = new Engine();
         let effects = 0;

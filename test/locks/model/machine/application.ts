@@ -61,7 +61,7 @@ export abstract class Application<Lock extends Handle = Handle> {
       });
   }
 
-  /** Ends a running callback. Before Node 24, its AsyncLocalStorage would slow down every later promise. */
+  /** Ends a running callback. */
   stop(): void {
     this.#endCallback?.();
   }

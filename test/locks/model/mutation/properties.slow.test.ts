@@ -39,7 +39,7 @@ function toNodeOptions(edit: Edit): string {
   const code = `
     import ${quote('../../../../build/runner/register.mjs')};
     import { addHooks } from ${quote('../../../../build/runner/add-hooks.mjs')};
-    import fc from ${JSON.stringify(import.meta.resolve('fast-check'))};
+    import * as fc from ${JSON.stringify(import.meta.resolve('fast-check'))};
     fc.configureGlobal({ endOnFailure: true });
     await addHooks(${quote('./edit-hook.ts')}, ${JSON.stringify(edit)});`;
   return `--import=data:text/javascript,${encodeURIComponent(code)}`;

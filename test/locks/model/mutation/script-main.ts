@@ -6,12 +6,12 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
 import { loadScripts, type ScriptName, type Scripts } from '../../../../src/locks/redlock/script/scripts.ts';
 import { checkHistory } from '../../../../src/test-tools/lab/check/check-run.ts';
 import { EnginePool } from '../../../../src/test-tools/lab/instance/engine-pool.ts';
 import { run } from '../../../../src/test-tools/lab/run/run.ts';
 import { listLocksUnderTest } from '../../../support/lab/subject.ts';
+import { checkProperty } from '../../../support/property.ts';
 import { conformance } from '../../spec/conformance/property.ts';
 import { allMutants } from '../mutant.ts';
 import { newCaches, search } from '../search.ts';
@@ -42,7 +42,11 @@ async function inModel(scripts: Scripts): Promise<string | undefined> {
 
 async function inSpecification(scripts: Scripts): Promise<string | undefined> {
   const property = conformance({ scripts, evaluate: (...call) => caches.runner.evaluate(...call) });
-  const { failed, numRuns } = await fc.check(property, { seed: 1, numRuns: SEQUENCES, endOnFailure: true });
+  const { failed, numRuns } = await checkProperty(property, {
+    seed: 1,
+    numRuns: SEQUENCES,
+    endOnFailure: true,
+  });
   return failed ? `the specification (sequence ${numRuns})` : undefined;
 }
 

@@ -17,7 +17,7 @@ export function shrink(failure: Failure, options: SearchOptions & { readonly cac
     best = { scenario, counterexample: { ...counterexample, ...violation } };
     return true;
   };
-  for (let before: Failure | undefined; before !== best; ) {
+  for (let before: Failure | undefined; before !== best;) {
     before = best;
     for (const size of [8, 4, 2, 1])
       for (let end = best.counterexample.choices.length; end > 0; end--)

@@ -182,7 +182,7 @@ export class Run {
   ): readonly [atMs: number, first?: readonly [number, ClientState] | undefined] {
     const { tree, isLinear } = this.setting;
     const alive = [...this.state.clients.entries()].filter(([, { status }]) => status !== 'killed');
-    for (let atMs = this.state.nowMs; ; ) {
+    for (let atMs = this.state.nowMs; ;) {
       const timers = isLinear ? alive.map(([, { state }]) => tree.nextTimerAtMs(state, atMs)) : [];
       atMs = Math.min(untilMs, Math.max(atMs + 1, Math.min(...timers)));
       let first: readonly [client: number, awake: ClientState] | undefined;

@@ -1,6 +1,6 @@
 /** The manual's advice for reentrant locks and job queues, on p-queue 9. Version 10 binds its jobs itself. */
 import { AsyncResource } from 'node:async_hooks';
-import PQueue from 'p-queue';
+import PQueue from 'p-queue9';
 import { expect, it } from 'vitest';
 import { Engine } from '../../../../src/index.ts';
 import { Latch } from '../../../../src/locks/redlock/scheduling/latch.ts';

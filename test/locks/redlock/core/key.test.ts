@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { slotOf } from '../../../../src/client/hash-slot.ts';
 import {
@@ -26,8 +26,8 @@ describe('keysOf', () => {
 
   const name = fc.string({ minLength: 1, maxLength: 8, unit: fc.constantFrom('a', '{', '}', ':', 'token') });
 
-  it('puts all keys of a resource in one hash slot, whatever braces its name contains', () => {
-    fc.assert(
+  it('puts all keys of a resource in one hash slot, whatever braces its name contains', async () => {
+    await fc.assert(
       fc.property(name, (resource) => {
         const { lock, tokenCounter, tombstonePrefix } = keysOf('lock:', resource);
         expect(slotOf(tokenCounter)).toBe(slotOf(lock));
@@ -36,8 +36,8 @@ describe('keysOf', () => {
     );
   });
 
-  it('never gives two resources the same key', () => {
-    fc.assert(
+  it('never gives two resources the same key', async () => {
+    await fc.assert(
       fc.property(name, name, (one, other) => {
         fc.pre(one !== other);
         const { lock, tokenCounter, tombstonePrefix } = keysOf('lock:', one);

@@ -3,7 +3,7 @@
  * did, and the invariants are checked against the model after every event.
  */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quorumOf } from '../../../../src/locks/redlock/core/quorum.ts';
 import {
@@ -265,8 +265,8 @@ function eventOf(
 }
 
 describe('with votes, lost messages, duplicates and late replies in any order', () => {
-  it('a voting round stays in a consistent state for any random sequence of these events', () => {
-    fc.assert(
+  it('a voting round stays in a consistent state for any random sequence of these events', async () => {
+    await fc.assert(
       fc.property(SIZES, fc.array(EVENT, { maxLength: 30 }), ([n, spares], plan) => {
         const rule = ruleOf(n);
         let round = createRound(

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import {
@@ -40,10 +40,10 @@ describe('the time for which a client considers its lock valid', () => {
     },
   );
 
-  it('ends before the key expires, for every pair of clock rates within the drift bound', () => {
+  it('ends before the key expires, for every pair of clock rates within the drift bound', async () => {
     const bound = fc.double({ min: 0, max: 0.1, noNaN: true });
     const part = fc.double({ min: -1, max: 1, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(bound, part, part, (rho, client, server) => {
         expect(remainingAtExpiry(rho, 1 + client * rho, 1 + server * rho)).toBeLessThanOrEqual(1e-6);
       }),

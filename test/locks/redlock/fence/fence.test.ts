@@ -1,5 +1,5 @@
 /** Tests every kind of fence for the same guarantee: a stale holder is always rejected, and no update is lost. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
@@ -91,7 +91,7 @@ function contract(open: () => FencedCounter): void {
     const holders = 4;
     const turns = fc.array(fc.integer({ min: 1, max: holders }), { maxLength: 24 });
     await fc.assert(
-      fc.asyncProperty(turns, async (order) => {
+      fc.property(turns, async (order) => {
         const guarded = open();
         const works = Array.from(
           { length: holders + 1 },

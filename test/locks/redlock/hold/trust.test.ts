@@ -1,5 +1,5 @@
 /** Locks whose TTL exceeds the grace period, with default options. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../../../../src/client/instance.ts';
 import { type Lock, LockLost } from '../../../../src/redlock.ts';
@@ -85,7 +85,7 @@ it('a resting lock is never trusted once a rival has it, whatever the outages an
     restarts: fc.boolean(),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 2, maxLength: 5 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 2, maxLength: 5 }), async (steps) => {
       const { trueClock, node, pod } = serviceFixture();
       const [link, rival] = [createLink(), pod()];
       const holder = pod({}, link.wrap);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RequestMerger } from '../../../../src/locks/redlock/instance/request-merger.ts';
 import { buildCallArguments } from '../../../../src/locks/redlock/message/head.ts';
@@ -45,12 +45,12 @@ describe('the keys and arguments of a batched script call', () => {
   });
 });
 
-it('a batch that resembles earlier ones contains its own requests', () => {
+it('a batch that resembles earlier ones contains its own requests', async () => {
   const batch = fc.array(fc.constantFrom(part('a'), part('b')), { minLength: 2, maxLength: 3 });
   const property = fc.property(fc.array(batch, { minLength: 2 }), (history) => {
     const merger = new RequestMerger();
     for (const parts of history)
       expect(merger.merge(parts).keys).toEqual(parts.flatMap(({ request }) => request.keys));
   });
-  fc.assert(property, { seed: Number(SEED) });
+  await fc.assert(property, { seed: Number(SEED) });
 });

@@ -130,7 +130,7 @@ it.each(quickSample(Object.values(LOCK_CHANNELS), 1))(
     };
     // Node reports a subscriber's error as an uncaught exception.
     const uncaught = new Set<string>();
-    process.setUncaughtExceptionCaptureCallback(({ message }) => uncaught.add(message));
+    process.setUncaughtExceptionCaptureCallback((error) => uncaught.add((error as Error).message));
     subscribe(channel, subscriber);
     onTestFinished(() => {
       unsubscribe(channel, subscriber);

@@ -1,6 +1,6 @@
 /** The fast path of a round, which only counts equal grants, must reach the same state as the reducer. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import {
@@ -85,7 +85,7 @@ describe('RoundRunner', () => {
   it('decides a vote the same way on its fast path as the general state machine does, for any order of replies', async () => {
     const anyOrder = fc.shuffledSubarray([...Array(INSTANCES).keys()], { minLength: 3 });
     await fc.assert(
-      fc.asyncProperty(anyOrder, fc.array(anyReply, { maxLength: INSTANCES }), async (asked, answers) => {
+      fc.property(anyOrder, fc.array(anyReply, { maxLength: INSTANCES }), async (asked, answers) => {
         const replies = answers.slice(0, asked.length).map((reply, i) => [asked[i] ?? 0, reply] as const);
         const { runner, answer } = await openRunner(asked);
         for (const [instance, reply] of replies) await answer(instance, reply);

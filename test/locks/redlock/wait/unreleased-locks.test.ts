@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { LockValues, markPermitValue } from '../../../../src/locks/redlock/message/lock-value.ts';
@@ -68,14 +68,14 @@ it('passes on a hand-over that a server makes after the lock has expired and bee
   expect(slow.holder('a')).toBeNull();
 });
 
-it('reports every added lock, and others only if they are older than an evicted one', () => {
+it('reports every added lock, and others only if they are older than an evicted one', async () => {
   const capacity = 4;
   const world = Object.assign(new ManualWorld(), { randomName: () => 'pod-1' });
   const source = new LockValues(world, 'host-7:1');
   const values = Array.from({ length: 12 }, (_, i) =>
     i % 2 ? markPermitValue(source.next('job-9')) : source.next(''),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray([...values.keys()]), (added) => {
       const locks = new UnreleasedLocks(capacity);
       for (const i of added) locks.add('a', values[i]!);

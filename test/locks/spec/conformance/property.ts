@@ -2,7 +2,7 @@
  * The property that the scripts conform to their specification: a random sequence of requests from clients with
  * different options, of passing time, of eviction, and of restarts from older data. Each sequence uses a random subset of the steps.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Client, isChecked, membershipOf, pass, type Server, type State } from '../state.ts';
 import { drawKnowledge, NEW_CLIENT } from './check.ts';
 import { Draw } from './draw.ts';
@@ -65,7 +65,7 @@ const sequences = fc.record({
 
 /** @param seen collects the kinds of replies, to show that the sequences reach all of them */
 export function conformance(implementation: Implementation, seen = new Set<string>()) {
-  return fc.asyncProperty(sequences, async ({ setup, steps }) => {
+  return fc.property(sequences, async ({ setup, steps }) => {
     const walk = new Walk(implementation, new Draw(setup, EMPTY));
     for (const seed of steps) await walk.step(seed);
     for (const reply of walk.session.seen) seen.add(reply);

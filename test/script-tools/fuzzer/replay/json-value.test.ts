@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { listJsonValues, replaceJsonValue } from '../../../../src/script-tools/fuzzer/replay/json-value.ts';
 
@@ -18,8 +18,8 @@ it.each(['', '5', 'plain', '{tag}:1', '[1,', '"a" "b"'])('finds no values in %j'
   expect(listJsonValues(text)).toEqual([]);
 });
 
-it('replaces a value without making the JSON invalid', () => {
-  fc.assert(
+it('replaces a value without making the JSON invalid', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.jsonValue({ maxDepth: 3 })), fc.constantFrom(0, 2), (data, indent) => {
       const json = JSON.stringify(data, null, indent);
       return listJsonValues(json).every((value) => {

@@ -1,5 +1,5 @@
 /** Analysis of scripts that are still being typed: an incomplete statement must not hide the rest. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromText } from '../../../../src/base/bytes.ts';
 import { mapFix } from '../../../../src/script-tools/lint/diagnostic/fix.ts';
@@ -91,7 +91,7 @@ describe('a quick fix removes its diagnostic', () => {
   });
 });
 
-it('analyses a script truncated at any point without crashing, and reports nothing else beside a syntax error', () => {
+it('analyses a script truncated at any point without crashing, and reports nothing else beside a syntax error', async () => {
   const whole = `-- Takes from a bucket
 local function left(key, most)
   return tonumber(redis.call('GET', key) or most)
@@ -101,7 +101,7 @@ for i, key in ipairs(KEYS) do
   redis.call('SET', key, left(key, ARGV[1]) - 1, 'EX', 60)
 end
 return #KEYS`;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(whole.length), fc.constantFrom('', "'", '(', '{', 'end ', '=', '[['), (cut, more) => {
       const source = whole.slice(0, cut) + more;
       expect(

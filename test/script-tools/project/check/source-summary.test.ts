@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { dirname } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import { lintProject } from '../../../../src/lint.ts';
 import { SEED } from '../../../support/seed.ts';
@@ -71,7 +71,7 @@ const step = fc.oneof(
 
 it('gives a file the diagnostics that it gets when every file is read, under edits, renames and branch switches', async () => {
   const seen = new Set<string>();
-  const property = fc.asyncProperty(fc.array(step, { minLength: 12, maxLength: 12 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 12, maxLength: 12 }), async (steps) => {
     const { write, tick, touch } = createProject();
     tick();
     for (const each of steps) {

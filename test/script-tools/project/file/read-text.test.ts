@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes, fromText } from '../../../../src/base/bytes.ts';
 import { decodeServerFile, decodeSource, decodeText } from '../../../../src/base/file/decode.ts';
@@ -49,8 +49,8 @@ describe.each([
   });
 });
 
-it('decodes arbitrary Unicode text from UTF-16', () => {
-  fc.assert(
+it('decodes arbitrary Unicode text from UTF-16', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: codePoint.filter((character) => character !== '\0') }), (text) => {
       expect(decodeText(utf16(`\ufeffx${text}`))).toBe(`x${text}`);
     }),

@@ -1,5 +1,5 @@
 /** Generates random scripts from realistic statements, to test reply type inference. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const VARIABLES = ['a', 'b', 'c'];
 const COMMANDS = [

@@ -1,7 +1,7 @@
 /** Runs scripts, and compares their replies with the inferred types. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type ByteString, fromText } from '../../../../src/base/bytes.ts';
 import { Engine } from '../../../../src/index.ts';
@@ -210,9 +210,9 @@ const DATA: readonly (readonly [string, ...string[]])[] = [
   ['ZADD', 'zset', '1', 'a', '2', 'b'],
 ];
 
-it('infers a type that matches the real reply of a random script', () => {
+it('infers a type that matches the real reply of a random script', async () => {
   const engine = new Engine();
-  fc.assert(
+  await fc.assert(
     fc.property(randomScript, fc.constantFrom('x', '5', ''), fc.boolean(), (source, text, isLong) => {
       const { reply = '', args = [] } = read(fromText(source)) ?? {};
       const given = args.filter(({ isOptional }) => isLong || !isOptional);

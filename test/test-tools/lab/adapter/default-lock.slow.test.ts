@@ -1,5 +1,5 @@
 /** tidelock's own lock, with its default safeguards, on one server that loses its data. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type TidelockOptions, tidelockAdapter } from '../../../../src/test-tools/lab/adapter/tidelock.ts';
 import { checkHistory } from '../../../../src/test-tools/lab/check/check-run.ts';

@@ -3,7 +3,7 @@
  * brute force on small histories.
  */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildRunFacts } from '../../../../src/test-tools/lab/check/facts/run-facts.ts';
 import {
@@ -125,10 +125,10 @@ function hasValidOrdering(all: readonly MutexOperation[]): boolean {
 }
 
 describe('the linearizability search', () => {
-  it('agrees with a brute-force check of all orderings', () => {
+  it('agrees with a brute-force check of all orderings', async () => {
     let legal = 0;
     let count = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(stepsArbitrary, (all) => {
         const fits = hasValidOrdering(all);
         count++;

@@ -1,5 +1,5 @@
 /** A release writes the next waiter's value, so the lab must recognise every form of value in the waiter's request. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { tidelockAdapter } from '../../../../src/test-tools/lab/adapter/tidelock.ts';
 import { checkHistory } from '../../../../src/test-tools/lab/check/check-run.ts';

@@ -1,5 +1,5 @@
 /** Seeded runs of every kind of tidelock lock, and of periodic jobs, leader elections and lock transfers. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { LabAdapter, PortAdapter } from '../../../../src/test-tools/lab/adapter/adapter.ts';
 import { tidelockAdapter } from '../../../../src/test-tools/lab/adapter/tidelock.ts';

@@ -2,27 +2,28 @@
  * Generated fault plans are valid, stay within the assumptions unless asked to exceed them, and vary their kinds of
  * faults (swarm testing).
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AssumptionName } from '../../../../src/test-tools/lab/check/guarantee/violation.ts';
 import { checkPlan, type Fault } from '../../../../src/test-tools/lab/run/plan.ts';
 import { planArbitrary, planner } from '../../../../src/test-tools/lab/search/plan-arbitrary.ts';
 import { SPACE } from '../../../../src/test-tools/lab/search/space.ts';
+import { sampleOf } from '../../../support/property.ts';
 
 const { assume } = SPACE;
 const RUNS = { numRuns: 300 };
 
 function kindsOf(changes: Parameters<typeof planArbitrary>[1]): ReadonlySet<string> {
   return new Set(
-    fc
-      .sample(planArbitrary(fc, changes), { seed: 1, numRuns: 300 })
-      .flatMap(({ faults }) => faults.map(({ kind }) => kind)),
+    sampleOf(planArbitrary(fc, changes), { seed: 1, numRuns: 300 }).flatMap(({ faults }) =>
+      faults.map(({ kind }) => kind),
+    ),
   );
 }
 
 describe('a randomly generated fault plan', () => {
-  it('is valid and lists its faults in chronological order', () => {
-    fc.assert(
+  it('is valid and lists its faults in chronological order', async () => {
+    await fc.assert(
       fc.property(planArbitrary(fc), (plan) => {
         expect(() => checkPlan(plan)).not.toThrow();
         const times = plan.faults.map(({ atMs }) => atMs);
@@ -32,8 +33,8 @@ describe('a randomly generated fault plan', () => {
     );
   });
 
-  it('stays within the declared assumptions', () => {
-    fc.assert(
+  it('stays within the declared assumptions', async () => {
+    await fc.assert(
       fc.property(planArbitrary(fc), ({ faults, clocks }) => {
         expect(clocks.driftPpm / 1e6).toBeLessThanOrEqual(assume.clockRateBound);
         for (const fault of faults) expect(exceedsAssumptions(fault)).toBe(false);
@@ -52,11 +53,11 @@ describe('a randomly generated fault plan', () => {
     expect([...kindsOf({ faults: [] })]).toEqual([]);
   });
 
-  it('applies failover faults to one replicated instance only, and never to standalone servers', () => {
+  it('applies failover faults to one replicated instance only, and never to standalone servers', async () => {
     const groups = planArbitrary(fc, { topologies: ['single', 'sentinel', 'cluster'] });
     const ofGroups = ['failover', 'lag', 'isolate'];
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(groups, (plan) => {
         expect(() => checkPlan(plan)).not.toThrow();
         const found = plan.faults.filter(({ kind }) => ofGroups.includes(kind));
@@ -68,7 +69,7 @@ describe('a randomly generated fault plan', () => {
     );
     expect(seen.size).toBe(6);
     const changes = { topologies: ['sentinel'], faults: ['snapshot', 'crash'], beyond: ['amnesia'] } as const;
-    fc.assert(
+    await fc.assert(
       fc.property(planArbitrary(fc, changes), (plan) => checkPlan(plan)),
       RUNS,
     );
@@ -76,7 +77,7 @@ describe('a randomly generated fault plan', () => {
 
   it('uses only the client behaviours (such as extending) and the guarantee thresholds that the options specify', () => {
     const changes = { habits: ['extends'], promises: { orphanUs: 7 } } as const;
-    const plans = fc.sample(planArbitrary(fc, changes), { seed: 1, numRuns: 100 });
+    const plans = sampleOf(planArbitrary(fc, changes), { seed: 1, numRuns: 100 });
     const habits = plans.map(({ workload }) => [workload.extends > 0, workload.abandons > 0]);
     expect(new Set(habits.map(String))).toEqual(new Set(['true,false', 'false,false']));
     expect(plans.every(({ promises }) => promises.orphanUs === 7)).toBe(true);
@@ -93,23 +94,23 @@ describe('a randomly generated fault plan', () => {
   ];
   for (const [name, isBeyond] of beyond)
     it(`includes faults beyond the declared ${name} limit when the \`beyond\` option lists it`, () => {
-      const plans = fc.sample(planArbitrary(fc, { beyond: [name] }), { seed: 1, numRuns: 300 });
+      const plans = sampleOf(planArbitrary(fc, { beyond: [name] }), { seed: 1, numRuns: 300 });
       expect(plans.some(({ faults }) => faults.some(isBeyond))).toBe(true);
     });
 
   it('sometimes has few kinds of faults and sometimes many (swarm testing)', () => {
-    const counts = fc
-      .sample(planArbitrary(fc), { seed: 1, numRuns: 300 })
-      .map(({ faults }) => new Set(faults.map(({ kind }) => kind)).size);
+    const counts = sampleOf(planArbitrary(fc), { seed: 1, numRuns: 300 }).map(
+      ({ faults }) => new Set(faults.map(({ kind }) => kind)).size,
+    );
     expect(counts.filter((count) => count <= 3).length).toBeGreaterThan(60);
     expect(counts.filter((count) => count >= 5).length).toBeGreaterThan(20);
   });
 
-  it('is the same for the same seed', () => {
+  it('is the same for the same seed', async () => {
     const [one, other] = [planner(fc), planner(fc)];
     expect(one(17)).toEqual(other(17));
     expect(one(17)).not.toEqual(other(18));
-    expect([one(17)]).toEqual(fc.sample(planArbitrary(fc), { seed: 17, numRuns: 1 }));
+    expect([one(17)]).toEqual(await fc.sample(planArbitrary(fc), { seed: 17, numRuns: 1 }));
   });
 });
 
@@ -131,7 +132,7 @@ describe('the names in a search space', () => {
     [{ beyond: ['clock-step', 'data-loss'] }, { beyond: ['clockStepUs', 'dataLoss'] }],
     [{ habits: ['releases-twice'] }, { habits: ['releasesTwice'] }],
   ])('may be those of the command line: %j', (given, standard) => {
-    const plansOf = (changes: object) => fc.sample(planArbitrary(fc, changes), { seed: 1, numRuns: 20 });
+    const plansOf = (changes: object) => sampleOf(planArbitrary(fc, changes), { seed: 1, numRuns: 20 });
     expect(plansOf(given)).toEqual(plansOf(standard));
   });
 

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { deflateRawSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { TOPOLOGIES } from '../../../../src/test-tools/lab/instance/deployment.ts';
 import { type Fault, planOf } from '../../../../src/test-tools/lab/run/plan.ts';
@@ -45,8 +45,8 @@ describe('a replay token', () => {
     });
   });
 
-  it('decodes to the same library, simulation level, seed and fault plan that were encoded', () => {
-    fc.assert(
+  it('decodes to the same library, simulation level, seed and fault plan that were encoded', async () => {
+    await fc.assert(
       fc.property(plans, fc.maxSafeInteger(), fc.constantFrom('port', 'socket'), (plan, seed, level) => {
         const replay = { library: 'redlock@5', level, seed, plan } as const;
         expect(readToken(writeToken(replay))).toEqual(replay);
@@ -108,14 +108,14 @@ describe('a replay token', () => {
       expect(() => readToken(token)).toThrow(message);
     });
 
-  it('with arbitrary content is either parsed or rejected with a TokenError', () => {
+  it('with arbitrary content is either parsed or rejected with a TokenError', async () => {
     const contents = fc.tuple(
       fc.string(),
       fc.constantFrom('port', 'socket', 'x'),
       fc.integer(),
       fc.jsonValue(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), contents.map(forged)), (token) => {
         try {
           readToken(token);
@@ -170,8 +170,8 @@ describe('an untrusted plan', () => {
   for (const [what, changes, message] of rows)
     it(`with ${what} is rejected`, () => expect(() => readPlan(changes)).toThrow(message));
 
-  it('is rebuilt exactly from its differences from the default plan', () => {
-    fc.assert(
+  it('is rebuilt exactly from its differences from the default plan', async () => {
+    await fc.assert(
       fc.property(plans, (plan) => {
         expect(readPlan(diffFromDefaultPlan(plan))).toEqual(plan);
       }),

@@ -1,5 +1,5 @@
 /** Shrinking deterministically finds the smallest plan that still fails, within a limited number of runs. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type CompletePlan,
@@ -88,7 +88,7 @@ describe('shrinking a failing plan', () => {
 
   it('tries only valid plans, never tries one twice, and returns a plan that still fails', async () => {
     await fc.assert(
-      fc.asyncProperty(planArbitrary(fc), fc.nat(), async (plan, salt) => {
+      fc.property(planArbitrary(fc), fc.nat(), async (plan, salt) => {
         const asked: string[] = [];
         const fails = (one: Plan) => (JSON.stringify(one).length * 31 + salt) % 3 > 0;
         const shrunk = await shrink(

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DriftingClock, MAX_DRIFT_PPM } from '../../../../src/test-tools/lab/world/drifting-clock.ts';
 
@@ -35,9 +35,9 @@ describe('DriftingClock', () => {
     expect(() => new DriftingClock(0).setDrift(MAX_DRIFT_PPM + 1, 0)).toThrow(RangeError);
   });
 
-  it('computes the first microsecond at which it reaches a given reading', () => {
+  it('computes the first microsecond at which it reaches a given reading', async () => {
     const driftPpm = fc.integer({ min: -MAX_DRIFT_PPM, max: MAX_DRIFT_PPM });
-    fc.assert(
+    await fc.assert(
       fc.property(driftPpm, fc.nat(10 ** 9), fc.nat(10 ** 9), (drift, changedUs, wantedUs) => {
         const clock = new DriftingClock(0);
         clock.setDrift(drift, changedUs);

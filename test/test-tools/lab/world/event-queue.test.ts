@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EventQueue } from '../../../../src/test-tools/lab/world/event-queue.ts';
 
@@ -32,9 +32,9 @@ describe('EventQueue', () => {
     expect(() => new EventQueue<number>().schedule(0.5, 0, nothing)).toThrow(RangeError);
   });
 
-  it('behaves like a sorted array under random cancellations, and cancels each event only once', () => {
+  it('behaves like a sorted array under random cancellations, and cancels each event only once', async () => {
     const plan = fc.record({ atUs: fc.nat(1_000), cancelled: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(plan, { minLength: 20, maxLength: 60 }), (plans) => {
         const queue = new EventQueue<number>();
         const events = plans.map(({ atUs }, owner) => queue.schedule(atUs, owner, nothing));

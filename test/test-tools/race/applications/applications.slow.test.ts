@@ -1,7 +1,8 @@
 /** A seeded sample of the applications. `npm run soak -- race-applications` runs them all. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { explore } from '../../../../src/race.ts';
+import { sampleOf } from '../../../support/property.ts';
 import { hasPostgres } from '../../../support/race/postgres.ts';
 import { APPLICATIONS, expectVerdict, getVerdict, startServices } from './verdict.ts';
 
@@ -20,7 +21,7 @@ const LONG: ReadonlySet<string> = new Set([
 
 const all = Object.entries(APPLICATIONS);
 const sizes = { minLength: SAMPLE_SIZE, maxLength: SAMPLE_SIZE };
-const [sample = []] = fc.sample(fc.subarray(all, sizes), {
+const [sample = []] = sampleOf(fc.subarray(all, sizes), {
   numRuns: 1,
   seed: fc.readConfigureGlobal().seed ?? 1,
 });

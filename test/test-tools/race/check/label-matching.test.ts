@@ -1,5 +1,5 @@
 /** The matching of labels agrees with brute force, and doesn't give up on many labels that look alike. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Item, matchLabels } from '../../../../src/test-tools/race/check/label-matching.ts';
 import { groupBy, subtract } from '../../../../src/test-tools/race/runtime/multiset.ts';
@@ -31,9 +31,9 @@ function permute(labels: readonly string[]): readonly string[][] {
   );
 }
 
-it('finds a renaming exactly if one of all permutations is one', () => {
+it('finds a renaming exactly if one of all permutations is one', async () => {
   const permutations = permute(LABELS);
-  fc.assert(
+  await fc.assert(
     fc.property(
       ITEMS,
       ITEMS,

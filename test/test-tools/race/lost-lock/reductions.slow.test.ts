@@ -2,11 +2,12 @@
  * Compares the search with brute force. A model runs small programs in every order, with a loss at every point, and the
  * search must reach exactly the same outcomes. Every step appends to one list, so an outcome contains their whole order.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
 import { type Lock, Redlock } from '../../../../src/redlock.ts';
 import { IS_SOAK } from '../../../support/effort.ts';
+import { sampleOf } from '../../../support/property.ts';
 import { connect } from './clients.ts';
 
 /**
@@ -140,7 +141,7 @@ const PROGRAMS = [
     : []),
 ];
 const RANDOM_PROGRAM = fc.stringMatching(/^[we]?[(?]l?w[hf]?([wxe][hf]?){0,2}\)(w|e|[(?]w\))?$/);
-const generated = fc.sample(fc.tuple(RANDOM_PROGRAM, RANDOM_PROGRAM), IS_SOAK ? 25 : 0);
+const generated = sampleOf(fc.tuple(RANDOM_PROGRAM, RANDOM_PROGRAM), { numRuns: IS_SOAK ? 25 : 0 });
 
 it.each([...PROGRAMS, ...generated].map((programs) => ({ programs })))(
   'reaches the outcomes of brute force for $programs',

@@ -1,5 +1,5 @@
 /** Generates critical sections, and decides by brute force whether a lost lock can damage their data. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AMOUNTS } from './sections.ts';
 
 /**

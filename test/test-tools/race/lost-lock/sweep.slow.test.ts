@@ -1,11 +1,11 @@
 /** The sweep alone agrees with brute force, and a pass says what it has checked. */
-import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type ExploreOptions, explore, RaceFound } from '../../../../src/race.ts';
 import { Redlock, redisFence } from '../../../../src/redlock.ts';
 import { Budget } from '../../../../src/test-tools/race/run/budget.ts';
 import { quickOrFull } from '../../../support/effort.ts';
 import { readProjectFile } from '../../../support/project-files.ts';
+import { sampleOf } from '../../../support/property.ts';
 import { noVerdictOf, warningOf } from '../../../support/race/warning.ts';
 import { connect } from './clients.ts';
 import { hasBug, PROGRAM, type Program } from './section-model.ts';
@@ -44,7 +44,7 @@ function prepare(...programs: readonly Program[]): ExploreOptions {
 describe('if nothing but the sweep fits the budget', () => {
   beforeEach(() => void vi.spyOn(Budget.prototype, 'mayFit').mockReturnValue(false));
 
-  it.each([...new Set(fc.sample(PROGRAM, quickOrFull(12, 400)))])(
+  it.each([...new Set(sampleOf(PROGRAM, { numRuns: quickOrFull(12, 400) }))])(
     'it agrees with brute force on %s',
     async (program) => {
       const search = explore(prepare(program));

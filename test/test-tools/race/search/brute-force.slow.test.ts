@@ -1,5 +1,5 @@
 /** `npm run soak -- races` runs the same comparison on many more programs. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import {
   compareWithBruteForce,
@@ -31,7 +31,7 @@ it('explore() reaches the same verdict on random programs as running every inter
   const connections = createConnections();
   const verdicts: Verdict[] = [];
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       programs(4),
       async (program) => void verdicts.push(await compareWithBruteForce(program, connections, 400)),
     ),
@@ -43,7 +43,7 @@ it('explore() reaches the same verdict on random programs as running every inter
 it('explore() agrees with brute force on programs that are rewritten in an equivalent form', async () => {
   vi.spyOn(console, 'warn').mockImplementation(() => {});
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...FORMS), programs(3), timerPrograms(6), async (form, plain, timed) => {
+    fc.property(fc.constantFrom(...FORMS), programs(3), timerPrograms(6), async (form, plain, timed) => {
       if (!form.sleep) await compareWithBruteForce(plain, form, 100);
       if (!form.hasReadNames) await compareTimersWithBruteForce(timed, form, 60);
     }),
@@ -56,7 +56,7 @@ it('explore() sees the same outcomes as brute force on random programs that slee
   const connections = createConnections();
   const verdicts: string[] = [];
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       timerPrograms(8),
       async (program) => void verdicts.push(await compareTimersWithBruteForce(program, connections, 100)),
     ),

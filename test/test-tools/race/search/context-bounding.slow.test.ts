@@ -1,5 +1,5 @@
 /** The reductions skip schedules, but never an outcome: the search is compared with running every interleaving. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
@@ -78,7 +78,7 @@ async function searchOutcomes(programs: readonly Program[]): Promise<ReadonlySet
 
 it('the search finds the same outcomes as running every interleaving', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(program, { minLength: 2, maxLength: 3 }), async (programs) => {
+    fc.property(fc.array(program, { minLength: 2, maxLength: 3 }), async (programs) => {
       const [all, seen] = [bruteForceOutcomes(programs), await searchOutcomes(programs)];
       expect([...seen].sort()).toEqual([...all].sort());
     }),

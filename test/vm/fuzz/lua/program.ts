@@ -3,7 +3,7 @@
  * rather than the source. Every program terminates, because loops and functions call `tick`, and strings and tables
  * stay small.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Choices } from './choices.ts';
 import { COMMANDS } from './grammar/command.ts';
 import { LIBRARIES } from './grammar/library.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LuaError } from '../../../../src/vm/index.ts';
 import { buildMatcher, type MatchState } from '../../../../src/vm/stdlib/pattern/compile.ts';
@@ -9,6 +9,7 @@ import { FailureMemo } from '../../../../src/vm/stdlib/pattern/failure-memo.ts';
 import { parsePattern } from '../../../../src/vm/stdlib/pattern/parse.ts';
 import { Pattern } from '../../../../src/vm/stdlib/pattern/pattern.ts';
 import { PatternCache } from '../../../../src/vm/stdlib/pattern/pattern-cache.ts';
+import { sampleOf } from '../../../support/property.ts';
 import { quickRuns } from '../../../support/quick-sample.ts';
 
 const atom = fc.constantFrom(
@@ -51,7 +52,7 @@ function stateOf(subject: string): MatchState {
 function matches(pattern: Pattern, subject: string): string {
   let shown = '';
   try {
-    for (let from = 0; from <= subject.length; ) {
+    for (let from = 0; from <= subject.length;) {
       if (!pattern.search(subject, from)) break;
       shown += `${pattern.start}-${pattern.end}:${pattern.pushCaptures([], true).join(',')};`;
       from = pattern.end > pattern.start ? pattern.end : pattern.end + 1;
@@ -64,8 +65,8 @@ function matches(pattern: Pattern, subject: string): string {
 }
 
 describe('a Lua pattern', () => {
-  it('finds the same matches with its compiled RegExp as with the backtracking matcher', () => {
-    fc.assert(
+  it('finds the same matches with its compiled RegExp as with the backtracking matcher', async () => {
+    await fc.assert(
       fc.property(patternText, subjectText, (text, subject) => {
         const warm = new Pattern(text);
         for (let i = 0; i < 3; i++) matches(warm, subject);
@@ -73,7 +74,7 @@ describe('a Lua pattern', () => {
         // A fresh pattern for each match is never compiled to a RegExp.
         let cold = '';
         try {
-          for (let from = 0; from <= subject.length; ) {
+          for (let from = 0; from <= subject.length;) {
             const pattern = new Pattern(text);
             if (!pattern.search(subject, from)) break;
             cold += `${pattern.start}-${pattern.end}:${pattern.pushCaptures([], true).join(',')};`;
@@ -89,8 +90,8 @@ describe('a Lua pattern', () => {
     );
   });
 
-  it('finds the same matches when failed positions are memoised', () => {
-    fc.assert(
+  it('finds the same matches when failed positions are memoised', async () => {
+    await fc.assert(
       fc.property(patternText, subjectText, (text, subject) => {
         const { items } = parsePattern(text);
         fc.pre(items.every(({ kind }) => kind !== 'back' && kind !== 'fault'));
@@ -107,8 +108,8 @@ describe('a Lua pattern', () => {
     );
   });
 
-  it('never takes more matching steps than SearchCost estimates', () => {
-    fc.assert(
+  it('never takes more matching steps than SearchCost estimates', async () => {
+    await fc.assert(
       fc.property(patternText, subjectText, (text, subject) => {
         const { items, captures } = parsePattern(text);
         fc.pre(items.every(({ kind }) => kind !== 'fault' && kind !== 'balance' && kind !== 'back'));
@@ -179,7 +180,7 @@ describe.skipIf(lua.status !== 0)('patterns match as in lua5.1 (needs lua5.1)', 
   it('for randomly generated patterns and subjects', () => {
     // Without special characters, string.find does a plain substring search.
     const isPattern = ([text]: readonly [string, string]) => /[\^$*+?.([%-]/.test(text);
-    const rows = fc.sample(fc.tuple(patternText, subjectText).filter(isPattern), {
+    const rows = sampleOf(fc.tuple(patternText, subjectText).filter(isPattern), {
       seed: 11,
       numRuns: quickRuns(1500),
     });

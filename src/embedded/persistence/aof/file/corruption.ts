@@ -148,7 +148,7 @@ function isIntact(content: Buffer, at: number, end: number): boolean {
 
 /** Whether a later batch records that the file had been synced past `offset`. */
 function wasSyncedPast(content: Buffer, first: number, offset: number): boolean {
-  for (let at: number | undefined = first; at !== undefined; ) {
+  for (let at: number | undefined = first; at !== undefined;) {
     const start = at + CHECKSUM_LINE_LENGTH;
     const line = SYNCED_LINE_PATTERN.exec(content.subarray(start, start + 40).latin1Slice());
     if (line !== null && Number(line[1]) > offset) return true;

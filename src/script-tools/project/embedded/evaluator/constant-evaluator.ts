@@ -240,7 +240,7 @@ export class ConstantEvaluator implements Evaluator {
     const end = indexAfterClosingBracket(tokens, start);
     const items: Value[] = [];
     let isCertain = true;
-    for (let i = start + 1; i < end - 1; ) {
+    for (let i = start + 1; i < end - 1;) {
       const isSpread = textOf(tokens[i]) === '...';
       const { value, nextIndex } = this.evaluateExpression(tokens, isSpread ? i + 1 : i, scope);
       const after = findItemEnd(tokens, i, end - 1);

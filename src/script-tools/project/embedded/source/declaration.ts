@@ -193,7 +193,7 @@ class DeclarationReader implements Declarations {
 
   /** Handles a chain such as `.append(value).append(value)`. */
   #readAppendChain(name: string, dot: number): void {
-    for (let at = dot; this.#tokenText(at) === '.'; ) {
+    for (let at = dot; this.#tokenText(at) === '.';) {
       const method = this.#tokenText(at + 1) ?? '';
       const open = this.#tokens[at + 2];
       if (!APPEND_METHODS.test(method) || open?.kind !== 'mark' || open.indexAfterClose === undefined) return;

@@ -27,7 +27,7 @@ export function decodeStringLiteral(
     return { kind: 'known', value: raw, file, start };
   const value: string[] = [];
   const offsets: number[] = [];
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const text = decodeCharacterAt(file.source, at, isRaw);
     for (let i = 0; i < text.value.length; i++) {
       value.push(text.value[i]!);

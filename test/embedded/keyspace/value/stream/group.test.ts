@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../../src/base/bytes.ts';
 import { MIN_STREAM_ID, streamId } from '../../../../../src/base/structs/stream-id.ts';
@@ -21,8 +21,8 @@ function bothViews(group: ConsumerGroup): [string[], string[]] {
 }
 
 describe('ConsumerGroup', () => {
-  it('keeps the pending lists of the group and its consumers consistent, also in a clone', () => {
-    fc.assert(
+  it('keeps the pending lists of the group and its consumers consistent, also in a clone', async () => {
+    await fc.assert(
       fc.property(fc.array(anyStep), (steps) => {
         const group = new ConsumerGroup(bytes('g'), MIN_STREAM_ID, 0);
         const owners = new Map<number, string>();
@@ -57,9 +57,9 @@ describe('ConsumerGroup', () => {
 });
 
 describe('SortedNameList', () => {
-  it('keeps unique names sorted in byte order', () => {
+  it('keeps unique names sorted in byte order', async () => {
     const name = fc.string({ unit: 'binary-ascii', maxLength: 2 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(name), fc.array(name), (names, removed) => {
         const list = new SortedNameList<{ readonly name: ReturnType<typeof bytes> }>();
         for (const each of names) list.add({ name: bytes(each) });

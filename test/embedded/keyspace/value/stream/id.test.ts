@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../../src/base/bytes.ts';
 import { streamId } from '../../../../../src/base/structs/stream-id.ts';
@@ -11,8 +11,8 @@ import {
 const anyHalf = fc.oneof(fc.nat(9), fc.maxSafeNat(), fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }));
 
 describe('parsing and formatting stream IDs', () => {
-  it('round-trips any ID', () => {
-    fc.assert(
+  it('round-trips any ID', async () => {
+    await fc.assert(
       fc.property(anyHalf, anyHalf, (ms, seq) => {
         const id = streamId(ms, seq);
         expect(parseStreamId(formatStreamId(id), 7)).toEqual(id);

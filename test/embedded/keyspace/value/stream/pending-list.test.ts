@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../../src/base/bytes.ts';
 import { compareStreamIds, type StreamId, streamId } from '../../../../../src/base/structs/stream-id.ts';
@@ -23,8 +23,8 @@ function sorted(ids: Iterable<StreamId>): StreamId[] {
 }
 
 describe('PendingList', () => {
-  it('matches a sorted array after any additions and removals', () => {
-    fc.assert(
+  it('matches a sorted array after any additions and removals', async () => {
+    await fc.assert(
       fc.property(fc.array(anyStep, { maxLength: 600, size: 'max' }), anyId, (steps, probe) => {
         const list = new PendingList();
         const model = new Map<string, StreamId>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareStreamIds, type StreamId, streamId } from '../../../../../src/base/structs/stream-id.ts';
 import { StreamLog } from '../../../../../src/base/structs/stream-log.ts';
@@ -39,9 +39,9 @@ const anyHalf = fc.oneof(
 );
 
 describe('countRadixNodes', () => {
-  it('equals the node count of a radix tree built from the same IDs', () => {
+  it('equals the node count of a radix tree built from the same IDs', async () => {
     const ids = fc.array(fc.tuple(anyHalf, anyHalf).map(([ms, seq]) => streamId(ms, seq)));
-    fc.assert(
+    await fc.assert(
       fc.property(ids, (given) => {
         const distinct = [...new Map(given.map((id) => [keyOf(id), id])).values()].sort(compareStreamIds);
         expect(countRadixNodes(distinct)).toBe(distinct.length === 0 ? 1 : nodesOf(distinct.map(keyOf)));
@@ -50,8 +50,8 @@ describe('countRadixNodes', () => {
   });
 });
 
-it("a stream's cached count follows every addition and deletion, even if IDs are used again", () => {
-  fc.assert(
+it("a stream's cached count follows every addition and deletion, even if IDs are used again", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(1, 2, 300, 301, 70_000, 70_300), { size: 'medium' }), (toggled) => {
       const stream = new Stream(new StreamLog({ maxChunkEntries: 1, maxChunkBytes: 0 }));
       for (const [step, ms] of toggled.entries()) {

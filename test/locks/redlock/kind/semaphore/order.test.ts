@@ -1,6 +1,6 @@
 /** The callers in one process ask for permits together, but get them in the order of their calls. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Lock, LockOptions } from '../../../../../src/redlock.ts';
 import { quickOrFull } from '../../../../support/effort.ts';
@@ -37,7 +37,7 @@ const workload = fc.record({
 });
 
 it('each process gets its permits in the order of its calls, whatever the rivals and delays', async () => {
-  const property = fc.asyncProperty(workload, async ({ servers, permits, calls, delaysMs }) => {
+  const property = fc.property(workload, async ({ servers, permits, calls, delaysMs }) => {
     const { trueClock, nodes, pod, pause } = serviceFixture(servers);
     const processes = [0, 1, 2].map(() => ({ locks: pod(), called: [] as number[], served: [] as number[] }));
     await processes[0]!.locks.using('warm', () => {});

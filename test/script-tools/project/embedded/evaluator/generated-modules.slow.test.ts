@@ -2,7 +2,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are programs in strings
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { selectScripts } from '../../../../../src/script-tools/project/embedded/embedded-script.ts';
 import { Project, readEmbeddedScript } from '../../../../../src/script-tools/project/project.ts';
@@ -301,12 +301,12 @@ describe('an object that other code receives', () => {
     'class C { constructor(options) { this.options = options; } set() { this.options.P = 7; } } new C(O).set()',
   ];
 
-  it('has no text after a visible write, and is marked as a guess whenever its text is wrong', () => {
+  it('has no text after a visible write, and is marked as a guess whenever its text is wrong', async () => {
     const declared = evaluateWith('const S = §').real;
     const programs = fc.shuffledSubarray([...HARMLESS, ...HIDDEN_WRITES, ...VISIBLE_WRITES], {
       maxLength: 4,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(programs, (blocks) => {
         const { real, shipped, isGuess } = evaluateWith(
           `${blocks.map((block) => `{ ${block}; }`).join(' ')} const S = §`,
@@ -341,7 +341,7 @@ describe('an object that other code receives', () => {
   });
 });
 
-it('never computes another value than Node for a random expression', () => {
+it('never computes another value than Node for a random expression', async () => {
   const { expression } = fc.letrec<{ expression: string }>((tie) => ({
     expression: fc.oneof(
       { maxDepth: 4 },
@@ -370,7 +370,7 @@ it('never computes another value than Node for a random expression', () => {
     ),
   }));
   let exactCount = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(expression, (value) => {
       const { real, shipped, isRecognised } = evaluate(
         `const N = 7, twice = (n) => n * 2; const P = ${value}; const S = ${scriptWith('P')}`,
