@@ -31,7 +31,7 @@ import { cloneWithOverrides } from './clone.ts';
 import type { Network } from './network.ts';
 import { MonitoredWorld, type ProcessMonitor } from './process-monitor.ts';
 import { keepPromiseHooksOn } from './promise-hook.ts';
-import { createVirtualDate, createVirtualIntl } from './virtual-date.ts';
+import { createVirtualDate, createVirtualIntl, createVirtualTemporal } from './virtual-date.ts';
 import { createVirtualFs } from './virtual-fs.ts';
 import { createVirtualDns, createVirtualNet, createVirtualTls } from './virtual-net.ts';
 import { createVirtualCrypto, createVirtualMath } from './virtual-random.ts';
@@ -118,6 +118,7 @@ export function createProcessEnvironment(
     AbortSignal: timers.AbortSignal,
     Date: createVirtualDate(world),
     Intl: createVirtualIntl(world),
+    Temporal: createVirtualTemporal(world),
     Math: createVirtualMath(world),
     crypto: crypto.webcrypto,
     performance,

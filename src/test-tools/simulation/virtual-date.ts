@@ -1,4 +1,4 @@
-/** `Date` and `Intl` for a simulated process. They behave like the real ones, but read its simulated wall clock. */
+/** `Date`, `Intl` and `Temporal` for a simulated process. They behave like the real ones, but read its simulated wall clock. */
 import type { World } from '../../base/world.ts';
 import { cloneWithOverrides } from './clone.ts';
 
@@ -36,4 +36,24 @@ export function createVirtualIntl(world: World): typeof Intl {
   DateTimeFormat.prototype = RealFormat.prototype;
   DateTimeFormat.supportedLocalesOf = RealFormat.supportedLocalesOf;
   return cloneWithOverrides(Intl, { DateTimeFormat });
+}
+
+/** Creates the functions of `Temporal.Now` that tell the time. */
+export function createVirtualNow(world: World): Omit<typeof Temporal.Now, 'timeZoneId'> {
+  const instant = () => Temporal.Instant.fromEpochMilliseconds(Math.floor(world.nowMs()));
+  const zoned = (zone: Temporal.TimeZoneLike = Temporal.Now.timeZoneId()) =>
+    instant().toZonedDateTimeISO(zone);
+  return {
+    instant,
+    zonedDateTimeISO: zoned,
+    plainDateTimeISO: (zone) => zoned(zone).toPlainDateTime(),
+    plainDateISO: (zone) => zoned(zone).toPlainDate(),
+    plainTimeISO: (zone) => zoned(zone).toPlainTime(),
+  };
+}
+
+/** Returns undefined if Node was built without `Temporal`. */
+export function createVirtualTemporal(world: World): typeof Temporal | undefined {
+  if (typeof Temporal === 'undefined') return undefined;
+  return cloneWithOverrides(Temporal, { Now: cloneWithOverrides(Temporal.Now, createVirtualNow(world)) });
 }

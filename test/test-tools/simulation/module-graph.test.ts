@@ -24,6 +24,16 @@ function run<Exports = unknown>(body: string, world = new ManualWorld({ startMs:
 }
 
 describe('a simulated process', () => {
+  it.skipIf(typeof Temporal === 'undefined').each([
+    ['instant()', '1970-01-01T00:00:05Z'],
+    ["zonedDateTimeISO('+02:00')", '1970-01-01T02:00:05+02:00[+02:00]'],
+    ["plainDateTimeISO('UTC')", '1970-01-01T00:00:05'],
+    ["plainDateISO('-02:00')", '1969-12-31'],
+    ["plainTimeISO('UTC')", '00:00:05'],
+  ])('reads its own clock in Temporal.Now.%s', (call, expected) => {
+    expect(run(`module.exports = String(Temporal.Now.${call});`)).toBe(expected);
+  });
+
   it.each([
     ['Date.now()', 5_000],
     ['new Date().getTime()', 5_000],

@@ -18,7 +18,7 @@ import {
 } from '../../../base/event-loop.ts';
 import { RealWorld, randomHex, type Timer, type World } from '../../../base/world.ts';
 import type { Method, Patches } from '../../intercept/base/patches.ts';
-import { createVirtualDate } from '../../simulation/virtual-date.ts';
+import { createVirtualDate, createVirtualNow } from '../../simulation/virtual-date.ts';
 import { createVirtualCrypto } from '../../simulation/virtual-random.ts';
 import { createVirtualAbortSignal, createVirtualTimers } from '../../simulation/virtual-timer.ts';
 import type { RaceRuntime } from './race-runtime.ts';
@@ -115,6 +115,8 @@ export function patchTime(runtime: RaceRuntime, world: World, patches: Patches):
     Date: createVirtualDate({ ...world, nowMs }),
     queueMicrotask: realQueueMicrotask,
   });
+  // Node can be built without Temporal.
+  if (typeof Temporal !== 'undefined') patches.assign(Temporal.Now, createVirtualNow({ ...world, nowMs }));
   patches.assign(timers, own);
   patches.assign(timersPromises, { setTimeout: promises.setTimeout, setInterval: promises.setInterval });
   patches.assign(performance, { now: monotonicMs });

@@ -45,6 +45,24 @@ it('gives callers virtual time and random numbers that repeat in every schedule'
   expect(names.size).toBe(2);
 });
 
+it.skipIf(typeof Temporal === 'undefined')(
+  'gives Temporal.Now the virtual time, and restores it',
+  async () => {
+    const { instant } = Temporal.Now;
+    const seen = new Set<string>();
+    const look = async (redis: Redis) => {
+      await redis.incr('looks');
+      const start = Temporal.Now.instant();
+      await sleep(60_000);
+      const { epochMilliseconds } = Temporal.Now.zonedDateTimeISO();
+      seen.add(`${start.until(Temporal.Now.instant()).total('seconds')} ${epochMilliseconds === Date.now()}`);
+    };
+    await explore({ clients: [look, look], finally: () => {} });
+    expect([...seen]).toEqual(['60 true']);
+    expect(Temporal.Now.instant).toBe(instant);
+  },
+);
+
 it('supports callers that send transactions, pipelines and Lua scripts', async () => {
   const count = async (redis: Redis) => {
     await redis.pipeline().incr('a').incr('b').exec();
