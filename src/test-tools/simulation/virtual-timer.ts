@@ -74,6 +74,10 @@ class VirtualTimeout {
     return this.#isReferenced;
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   [Symbol.toPrimitive](): number {
     return this.#assignId(this);
   }
@@ -97,6 +101,9 @@ class VirtualImmediate {
   }
   hasRef(): boolean {
     return true;
+  }
+  [Symbol.dispose](): void {
+    this.isCleared = true;
   }
 }
 

@@ -24,6 +24,21 @@ function run<Exports = unknown>(body: string, world = new ManualWorld({ startMs:
 }
 
 describe('a simulated process', () => {
+  it.each(['setTimeout', 'setInterval', 'setImmediate'])(
+    'cancels a %s that is declared with `using`',
+    async (start) => {
+      const world = new ManualWorld({ startMs: 5_000 });
+      const fired = run<string[]>(
+        `const fired = (module.exports = []);
+      { using timer = ${start}(() => fired.push('disposed'), 1); }
+      const kept = ${start}(() => { fired.push('kept'); kept.close?.(); }, 1);`,
+        world,
+      );
+      await world.advance(10);
+      await expect.poll(() => fired).toEqual(['kept']);
+    },
+  );
+
   it.skipIf(typeof Temporal === 'undefined').each([
     ['instant()', '1970-01-01T00:00:05Z'],
     ["zonedDateTimeISO('+02:00')", '1970-01-01T02:00:05+02:00[+02:00]'],

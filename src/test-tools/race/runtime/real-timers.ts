@@ -36,7 +36,7 @@ const UNKNOWN_TIMERS_GAP: Gap = {
   kind: 'pending timers',
   problem:
     "tidelock doesn't recognise the timers of this runtime, so sleeps in mocks and in saved functions such as `promisify(setTimeout)` weren't checked",
-  remedy: 'Update tidelock, or use an LTS version of Node',
+  remedy: 'Run the test on Node, with the newest tidelock',
 };
 
 /** Checks that the hook reports timers, and that their private fields mean what this module assumes. */
