@@ -9,7 +9,8 @@ export async function writeGuard(directory: string): Promise<void> {
     outfile: join(directory, 'guard.cjs'),
     bundle: true,
     platform: 'node',
-    target: 'node26',
+    // The guard also loads in tools that bring their own, older Node.
+    target: 'node20',
     minifyWhitespace: true,
     minifySyntax: true,
   });

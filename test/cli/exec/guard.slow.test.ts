@@ -25,6 +25,8 @@ afterAll(async () => {
 
 const BLOCKED = `tidelock blocked a Redis command to localhost:${port}`;
 const PERMISSION = ['--permission', '--allow-net'];
+const CONFIG_FLAG = `--experimental-config-file=${join(directory, 'node.json')}`;
+writeFileSync(join(directory, 'node.json'), JSON.stringify({ permission: { 'allow-net': true } }));
 const ENVIRONMENT = {
   TIDELOCK_LOCAL_PORT: `${port}`,
   TIDELOCK_PASSTHROUGH: '',
@@ -65,6 +67,7 @@ describe.concurrent('a command that runs tests', () => {
   it.each<[string, () => string[]]>([
     ['a child with its own environment', () => node(spawnChild(send('FLUSHALL')))],
     ['a process with --permission', () => node(send('FLUSHALL'), ...PERMISSION)],
+    ['a process with permissions in a configuration file', () => node(send('FLUSHALL'), CONFIG_FLAG)],
     ['a child with --permission', () => node(spawnChild(send('FLUSHALL'), ...PERMISSION))],
     [
       'a child with its own environment, of a process with --permission',
@@ -90,7 +93,9 @@ describe.concurrent('a command that runs tests', () => {
     expect((await run(['exec', ...args()])).stdout).toBe('blocked\n');
   });
 
-  it.skipIf(IS_WINDOWS).each(['NODE_OPTIONS=--no-warnings node', `node ${PERMISSION.join(' ')}`])(
+  it
+    .skipIf(IS_WINDOWS)
+    .each(['NODE_OPTIONS=--no-warnings node', `node ${PERMISSION.join(' ')}`, `node ${CONFIG_FLAG}`])(
     'guards a script that runs %s',
     async (start) => {
       const args = ['exec', 'sh', '-c', `${start} -e "$0"`, send('FLUSHALL')];

@@ -5,7 +5,7 @@
  * Node has no public hook that sees `require`, `import` and its own internal loads. But it appends each module to
  * `process.moduleLoadList`, which is watched here. If a trial shows that this doesn't work, modules are patched at once.
  */
-import { syncBuiltinESMExports } from 'node:module';
+import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { mainGlobal, oncePerProcess } from '../../intercept/base/realm.ts';
 
 interface BuiltIns {
@@ -19,8 +19,9 @@ interface BuiltIns {
 type Callbacks = Map<unknown, readonly (() => void)[]>;
 
 export function loadBuiltIn<Name extends keyof BuiltIns>(name: Name): BuiltIns[Name] {
-  // Only the main realm's loader still works after a Jest test file has ended.
-  return mainGlobal.process.getBuiltinModule(`node:${name}`) as BuiltIns[Name];
+  // A tool that a test run starts may bring its own Node, which is too old for `getBuiltinModule`.
+  const { getBuiltinModule, execPath } = mainGlobal.process;
+  return (getBuiltinModule ?? createRequire(execPath))(`node:${name}`) as BuiltIns[Name];
 }
 
 /** Calls `patch` before any other code can use the module, or now if it is already loaded. `patch` must load no other. */
@@ -40,7 +41,8 @@ export function patchBuiltIn<Name extends keyof BuiltIns>(
 
 function watchLoads(): { readonly loadList: readonly unknown[]; readonly callbacks: Callbacks } | undefined {
   const loadList: unknown = Reflect.get(mainGlobal.process, 'moduleLoadList');
-  if (!Array.isArray(loadList)) return undefined;
+  // Only the main realm's loader still works after a Jest test file has ended.
+  if (!Array.isArray(loadList) || mainGlobal.process.getBuiltinModule === undefined) return undefined;
   const callbacks: Callbacks = new Map();
   const { set } = Reflect;
   // An assignment to a new index goes through the array's prototype.

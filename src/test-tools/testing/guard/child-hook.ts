@@ -21,7 +21,14 @@ type StartOptions = {
   readonly execArgv?: readonly string[];
 };
 
-export const PERMISSION_FLAG = '--permission';
+/** The flags that can turn on the permission model. A configuration file can, too. */
+export const PERMISSION_FLAGS = [
+  '--permission',
+  '--experimental-permission',
+  '--config-file',
+  '--experimental-config-file',
+  '--experimental-default-config-file',
+];
 
 const START_FUNCTIONS = [
   'spawn',
@@ -68,7 +75,10 @@ export function addFlags(nodeOptions: string, flags: readonly string[]): string 
 
 /** @param words a command's arguments, or whole command lines */
 export function mentionsPermission(words: readonly unknown[]): boolean {
-  return words.some((each) => typeof each === 'string' && each.split(/[\s"'=]/).includes(PERMISSION_FLAG));
+  return words.some(
+    (each) =>
+      typeof each === 'string' && each.split(/[\s"'=]/).some((word) => PERMISSION_FLAGS.includes(word)),
+  );
 }
 
 /** All these functions take a program, then optionally an array of arguments, options and a callback. */
