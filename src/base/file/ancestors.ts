@@ -12,5 +12,5 @@ export function listAncestors(directory: string): readonly string[] {
 export function findUp(directory: string, ...names: readonly string[]): string | undefined {
   return listAncestors(directory)
     .flatMap((each) => names.map((name) => join(each, name)))
-    .find(existsSync);
+    .find((path) => process.permission?.has('fs.read', path) !== false && existsSync(path));
 }
