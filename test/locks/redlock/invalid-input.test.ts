@@ -25,6 +25,8 @@ describe('invalid input', () => {
       { ttlMs: '10' as unknown as number },
       "ttlMs must be a whole number from 5 to 31622400000, got the string '10'",
     ],
+    // Like a Temporal.Duration, this can't be compared with a number.
+    ['a', { ttlMs: Object.create(null) }, 'ttlMs must be a whole number from 5 to 31622400000, got'],
     ['a', { waitMs: -1 }, 'waitMs must be a number from 0 to 31622400000, got -1'],
     ['a', { minValidityMs: -1 }, 'minValidityMs must be a number from 0 to 31622400000, got -1'],
     [
