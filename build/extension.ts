@@ -24,6 +24,7 @@ export async function buildExtension(directory: string): Promise<void> {
     bundle: true,
     minify: true,
     platform: 'node',
+    // VS Code runs extensions on its own Node.
     target: 'node20',
     external: ['vscode'],
     // The language client only needs minimatch for features that our server doesn't use.

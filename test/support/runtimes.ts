@@ -16,6 +16,7 @@ export const RUNTIME_PATHS = {
   wrangler: join(DIRECTORY, 'node_modules/wrangler/bin/wrangler.js'),
   /** mock-fs 5.5 fails to load in the newest releases of Node 26. */
   'Node 26.1': join(DIRECTORY, 'node-26.1/bin/node'),
+  'Node 20': join(DIRECTORY, 'node-20/bin/node'),
 } as const;
 
 /** The oldest supported Bun and the newest, whose fake timers and Redis client differ. */
