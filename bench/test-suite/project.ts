@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 
 /** Installed in the versions that this repository uses. */
-const PINNED_PACKAGES = ['vitest', 'bullmq', 'ioredis', 'rate-limiter-flexible'];
+const PINNED_PACKAGES = ['vitest', 'vite', 'bullmq', 'ioredis', 'rate-limiter-flexible'];
 const OTHER_PACKAGES = ['jest@30', 'js-redis-server@0.3.0'];
 
 export const TESTS_PER_FILE = 4;
