@@ -105,12 +105,8 @@ function listMethods(
       tx.release();
     }
   };
-  const query = (sql: string, tx: Queryable = pool) => tx.query(sql);
-  // Releases up to 0.16 only have `transactionFence`.
   const createOther = dialect === 'postgres' ? other?.pgFence : other?.mysql2Fence;
-  const otherFence =
-    (createOther as typeof tidelock.pgFence | undefined)?.(pool as pg.Pool) ??
-    other?.transactionFence({ dialect, query, transaction });
+  const otherFence = (createOther as typeof tidelock.pgFence | undefined)?.(pool as pg.Pool);
   return {
     [`${name}: \`FOR UPDATE\`, without Redis`]: (id) => transaction(increment(id, ' FOR UPDATE')),
     [`${name}: the lock alone`]: (id) => locks.using(`wallet:${id}`, () => transaction(increment(id))),

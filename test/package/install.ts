@@ -27,7 +27,6 @@ const CLIENTS = ['ioredis', 'redis', 'redlock'];
 const TEST_TOOLS = ['vitest@latest', '@vitest/coverage-v8@latest', 'fast-check@latest'];
 /** Packages that only this suite needs. Vite comes with Vitest. */
 const OTHERS = [
-  'fast-check4@npm:fast-check@4',
   'jest@30',
   'rollup@5',
   '@rollup/plugin-commonjs@29',

@@ -13,6 +13,8 @@ import { openSqlite } from '../redlock/fence/transaction/sqlite.ts';
 interface StoredKey {
   readonly key: string;
   readonly value: string | Readonly<Record<string, string>>;
+  /** Whether `value` maps members to scores, instead of being a hash. */
+  readonly isSortedSet?: boolean;
   readonly expiresAtMs?: number;
 }
 
@@ -35,8 +37,10 @@ const withKey = (name: string) =>
   FIXTURES.filter(({ servers }) => servers[0]!.some(({ key }) => key === name));
 
 function store(engine: Engine, keys: readonly StoredKey[]): void {
-  for (const { key, value, expiresAtMs } of keys) {
+  for (const { key, value, isSortedSet, expiresAtMs } of keys) {
     if (typeof value === 'string') engine.call('SET', key, value);
+    else if (isSortedSet)
+      for (const [member, score] of Object.entries(value)) engine.call('ZADD', key, score, member);
     else engine.call('HSET', key, ...Object.entries(value).flat());
     if (expiresAtMs !== undefined) engine.call('PEXPIREAT', key, expiresAtMs);
   }
@@ -104,6 +108,11 @@ it.each(withKey('lock:due:{report}'))(
     expect(await run()).toBe(true);
   },
 );
+
+it.each(withKey('lock:run:{report}'))('lastRun reports a run that $name has recorded', async (fixture) => {
+  const { locks, settle } = restore(fixture);
+  expect(await settle(locks.lastRun('report'))).toMatchObject({ outcome: 'succeeded', attempt: 1 });
+});
 
 it.each(withKey('lock:{export}'))('a ticket of $name can be adopted, but only once', async (fixture) => {
   const { engine, locks, settle } = restore(fixture, () => false);

@@ -128,7 +128,7 @@ describe.runIf(clusterAvailable).each(Object.entries(SETUPS))('on %s', (setupNam
     old.call('by old', HOUR);
     expect(await (await waitForAttempt(1)).endAttempt('return').next()).toEqual(RAN);
     expect(await pod.call('by old', { ...HOUR, retries: 3 }).next()).toEqual(SKIPPED);
-    expect(await locks.lastRun('by old')).toBeUndefined();
+    expect(await locks.lastRun('by old')).toMatchObject({ outcome: 'succeeded' });
     pod.call('by new', HOUR);
     expect(await (await waitForAttempt(2)).endAttempt('return').next()).toEqual(RAN);
     expect(await old.call('by new', HOUR).next()).toEqual(SKIPPED);

@@ -6,12 +6,10 @@ import { quickOrSlow } from '../../../support/quick-sample.ts';
 import {
   advanceTime,
   advanceUntilSettled,
-  DriftingWorld,
   flushPending,
   serviceFixture,
 } from '../../../support/redlock/quorum.ts';
 import { captureWarnings } from '../../../support/warnings.ts';
-import { LAST_RELEASE } from '../released/index.ts';
 
 const HOUR = { periodMs: 3_600_000 };
 const RETRIED = { ...HOUR, retries: 2 };
@@ -59,13 +57,15 @@ function jobFixture(count: number) {
     );
     await advanceTime(trueClock, 100, 50);
   };
-  const oldPod = () =>
-    new LAST_RELEASE.Redlock(
-      nodes.map(({ instance }) => instance),
-      { world: new DriftingWorld(trueClock) },
-    );
+  /** Advances the schedule as a run of 0.16 does: with a TTL, and without recording an attempt. */
+  const runUnrecorded = (periodMs: number) => {
+    for (const { engine } of nodes) {
+      const dueMs = engine.call('INCRBY', 'lock:due:{bill}', periodMs);
+      engine.call('PEXPIREAT', 'lock:due:{bill}', Number(dueMs) + periodMs);
+    }
+  };
   const readDueTimes = () => nodes.map(({ engine }) => engine.call('GET', 'lock:due:{bill}'));
-  return { ...fixture, warnings, startsMs, plan, call, settle, cutPod, die, oldPod, readDueTimes };
+  return { ...fixture, warnings, startsMs, plan, call, settle, cutPod, die, runUnrecorded, readDueTimes };
 }
 
 describe.each(quickOrSlow([1], [1, 3]))('on %i servers', (count) => {
@@ -305,14 +305,12 @@ describe.each(quickOrSlow([1], [1, 3]))('on %i servers', (count) => {
     expect(warnings).toEqual([expect.stringContaining("didn't record")]);
   });
 
-  it("a failed run isn't retried after a client of the last release has run the job", async () => {
-    const { pod, call, die, oldPod, trueClock, settle } = jobFixture(count);
+  it("a failed run isn't retried after a client of 0.16 has run the job", async () => {
+    const { pod, call, die, runUnrecorded, trueClock } = jobFixture(count);
     const options = { periodMs: 60_000, retries: 2, ttlMs: 1_000 };
     await die(options);
     await advanceTime(trueClock, 40_000, 1_000);
-    expect(await settle(oldPod().runOnce('bill', { periodMs: 60_000 }, () => 1))).toMatchObject({
-      ran: true,
-    });
+    runUnrecorded(60_000);
     expect(await call(pod(), { ...options, when: 'unfinished' }, fail)).toEqual(SKIPPED);
     expect(await call(pod(), options, fail)).toEqual(SKIPPED);
   });
