@@ -2,6 +2,9 @@
 import { Engine } from 'tidelock';
 import { Redlock } from 'tidelock/redlock';
 
+const warnings: unknown[] = [];
+process.removeAllListeners('warning').on('warning', (warning) => warnings.push(Reflect.get(warning, 'code')));
+
 const engine = new Engine();
 const [first, second] = [new Redlock([engine]), new Redlock([engine])];
 
@@ -23,4 +26,6 @@ const misspelt = await second
   .tryAcquire('api', 5_000, { permit: 2 } as object)
   .catch((error: unknown) => error);
 console.log(misspelt instanceof TypeError); // true
+await new Promise((resolve) => setImmediate(resolve));
+console.log(warnings.join(' ')); // TIDELOCK_JOB TIDELOCK_SHUTDOWN
 process.exit();
