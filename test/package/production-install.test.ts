@@ -73,12 +73,13 @@ it("finds the project's tools although it can't resolve them itself, and says wh
 if (IS_SOAK) {
   it('works with pnpm without hoisting, which leaves the tools out of a production install', async () => {
     const pnpm = await installManager('pnpm', 'pnpm@12');
-    const settings = 'hoist=false\nignore-scripts=true\nstore-dir=store';
+    const settings = 'hoist: false\nignoreScripts: true\nstoreDir: store';
     const directory = createProject('pnpm-service', {
       'package.json': SERVICE,
-      '.npmrc': settings,
+      'pnpm-workspace.yaml': settings,
       ...USE_TOOLS,
     });
+    expect(await run(directory, pnpm, 'config', 'get', 'hoist')).toMatch(/^false$/m);
     await run(directory, pnpm, 'install');
     expect(await run(directory, process.execPath, 'use-tools.mjs')).toMatch(/ exclusion +kept\n/);
     rmSync(join(directory, 'node_modules'), { recursive: true });
