@@ -1,5 +1,5 @@
 /** Teaches Node's two module loaders to load `.lua` files. */
-import { createRequire, type LoadHookSync, registerHooks } from 'node:module';
+import { createRequire, registerHooks } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { LuaImporter, readImportedScript } from './lua-import.ts';
 import { findWatcher, type WatchFile } from './watcher.ts';
@@ -14,14 +14,6 @@ export function createCompiler(watch?: WatchFile): (path: string, kind: 'module'
   };
 }
 
-function createLoadHook(compile: ReturnType<typeof createCompiler>): LoadHookSync {
-  return (url, context, nextLoad) => {
-    if (!url.startsWith('file:') || !new URL(url).pathname.endsWith('.lua')) return nextLoad(url, context);
-    const format = [...(context.conditions ?? [])].includes('require') ? 'commonjs' : 'module';
-    return { format, source: compile(fileURLToPath(url), format), shortCircuit: true };
-  };
-}
-
 export function registerLuaHooks(): void {
   const require = createRequire(import.meta.url);
   const compile = createCompiler(findWatcher(process));
@@ -32,5 +24,11 @@ export function registerLuaHooks(): void {
     value: (module: { _compile(code: string, path: string): void }, path: string) =>
       module._compile(compile(path, 'commonjs'), path),
   });
-  registerHooks({ load: createLoadHook(compile) });
+  registerHooks({
+    load(url, context, nextLoad) {
+      if (!url.startsWith('file:') || !new URL(url).pathname.endsWith('.lua')) return nextLoad(url, context);
+      const format = [...(context.conditions ?? [])].includes('require') ? 'commonjs' : 'module';
+      return { format, source: compile(fileURLToPath(url), format), shortCircuit: true };
+    },
+  });
 }
