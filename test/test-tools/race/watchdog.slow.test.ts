@@ -228,6 +228,7 @@ describe('a search in beforeAll, whose timeout is unknown', () => {
 });
 
 describe('a test that times out under a budget of its own', () => {
+  // This has to time out, so that the next test can check what an abandoned search leaves behind.
   it.fails('fails', { timeout: 500 }, async () => {
     const redis = connect();
     const draw = async () => {
