@@ -88,6 +88,8 @@ it('stopping a single-node cluster disconnects its clients until it is restarted
 });
 
 it('servers.reset() restarts a stopped server', async () => {
+  // Without a client here, `reset` reports a missed fault if another test file has left a client elsewhere.
+  await disconnectAfterTest(new Redis({ host: HOST, ...FAST_RETRY })).ping();
   await servers.stop(HOST);
   await servers.stop(HOST);
   servers.reset();
