@@ -1,23 +1,26 @@
 /**
  * Limits the size of V8's young generation in a server. Most objects either become garbage immediately or live for a
- * long time, so a young generation larger than a few MiB only costs memory and saves no time.
+ * long time, so with little data, a young generation larger than a few MiB only costs memory and saves no time. But each
+ * of its collections visits every page of the old generation, so the limit rises with the data.
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
-/** The size at which the young generation stops growing, in bytes; V8's own limit is 32 MiB. */
-const MAX_YOUNG_BYTES = 8 * 2 ** 20;
+/** A semi-space stops growing once it has both this capacity and this fraction of the old generation's size. */
+const MIN_LIMIT_BYTES = 3.5 * 2 ** 20;
+const OLD_GENERATION_FRACTION = 1 / 32;
 
-/**
- * Lets the young generation grow to MAX_YOUNG_BYTES and no further. It grows during garbage collections, so the size is
- * checked after each.
- */
+/** The size is checked after each garbage collection, because that is when V8 grows it, or shrinks it in an idle process. */
 export function limitYoungGeneration(): void {
-  const observer = new PerformanceObserver(() => {
-    const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
-    if (young === undefined || young.space_size < MAX_YOUNG_BYTES) return;
-    setFlagsFromString('--semi-space-growth-factor=1');
-    observer.disconnect();
-  });
-  observer.observe({ entryTypes: ['gc'] });
+  let growthFactor = 2;
+  new PerformanceObserver(() => {
+    const spaces = getHeapSpaceStatistics();
+    const capacityOf = (name: string): number => {
+      const space = spaces.find((each) => each.space_name === name);
+      return space === undefined ? 0 : space.space_used_size + space.space_available_size;
+    };
+    const limit = Math.max(MIN_LIMIT_BYTES, capacityOf('old_space') * OLD_GENERATION_FRACTION);
+    const wanted = capacityOf('new_space') < limit ? 2 : 1;
+    if (wanted !== growthFactor) setFlagsFromString(`--semi-space-growth-factor=${(growthFactor = wanted)}`);
+  }).observe({ entryTypes: ['gc'] });
 }
