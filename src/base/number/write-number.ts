@@ -57,6 +57,15 @@ export function writeSmallInteger(out: Uint8Array, start: number, count: number)
   return start + length;
 }
 
+/** Like `writeSmallInteger`, for any safe integer that isn't negative. */
+export function writeSafeInteger(out: Uint8Array, start: number, value: number): number {
+  if (value < DIGIT_GROUP_DIVISOR) return writeSmallInteger(out, start, value | 0);
+  const high = Math.floor(value / DIGIT_GROUP_DIVISOR);
+  const end = writeSafeInteger(out, start, high);
+  writePadded(out, end, (value - high * DIGIT_GROUP_DIVISOR) | 0, DIGITS_PER_GROUP);
+  return end + DIGITS_PER_GROUP;
+}
+
 function writePadded(out: Uint8Array, start: number, count: number, length: number): void {
   let rest = count;
   for (let at = start + length - 1; at >= start; at--) {

@@ -35,6 +35,8 @@ export class PackedEntries {
   /** The shared field names, at the even indexes. The odd indexes are unused. */
   readonly #sharedFieldNames: readonly ByteString[];
   readonly #bytes: Buffer;
+  /** The offset of the last entry, which many commands ask for. */
+  #lastStart = 0;
   /** The cursor for reading and writing varints. */
   #offset = 0;
 
@@ -77,6 +79,7 @@ export class PackedEntries {
     let start = 0;
     for (let i = 0; i < entries.length; i++) {
       packed.#write(entries[i]!, start, sizes[i]!);
+      packed.#lastStart = start;
       start += sizes[i]!;
     }
     return packed;
@@ -97,14 +100,10 @@ export class PackedEntries {
 
   /** Returns the index of the first entry whose ID is greater than or equal to `id`. */
   lowerBound(id: StreamId): number {
-    let start = 0;
-    for (let index = 0; index < this.length; index++) {
-      this.#offset = start + ENTRY_HEADER_BYTES;
-      const ms = (this.firstId.ms as number) + this.#readVarint();
-      if (ms > id.ms || (ms === id.ms && this.#readVarint() >= id.seq)) return index;
-      start += this.#sizeAt(start);
-    }
-    return this.length;
+    if (this.#isBefore(this.#lastStart, id)) return this.length;
+    let index = 0;
+    for (let start = 0; this.#isBefore(start, id); start += this.#sizeAt(start)) index++;
+    return index;
   }
 
   /** Visits the entries in [from, to) in order. Returns false if the visitor stopped early. */
@@ -119,9 +118,12 @@ export class PackedEntries {
 
   /** Like `visit`, in reverse order. */
   visitBack(from: number, to: number, visitor: StreamVisitor): boolean {
+    if (from >= to) return true;
+    // Finding the other entries takes a pass from the front, which a visitor that wants only one doesn't need.
+    if (!this.#visitAt(this.#startOf(to - 1), visitor)) return false;
     const starts: number[] = [];
     let start = this.#startOf(from);
-    for (let index = from; index < to; index++) {
+    for (let index = from; index < to - 1; index++) {
       starts.push(start);
       start += this.#sizeAt(start);
     }
@@ -147,7 +149,9 @@ export class PackedEntries {
   clone(): PackedEntries {
     const content = Buffer.allocUnsafeSlow(this.#bytes.length);
     this.#bytes.copy(content);
-    return new PackedEntries(this.firstId, this.length, this.#sharedFieldNames, content);
+    const copy = new PackedEntries(this.firstId, this.length, this.#sharedFieldNames, content);
+    copy.#lastStart = this.#lastStart;
+    return copy;
   }
 
   #visitAt(start: number, visitor: StreamVisitor): boolean {
@@ -155,7 +159,14 @@ export class PackedEntries {
     return fields === undefined || visitor(this.#idAt(start), fields) !== false;
   }
 
+  #isBefore(start: number, id: StreamId): boolean {
+    this.#offset = start + ENTRY_HEADER_BYTES;
+    const ms = (this.firstId.ms as number) + this.#readVarint();
+    return ms === id.ms ? this.#readVarint() < id.seq : ms < id.ms;
+  }
+
   #startOf(index: number): number {
+    if (index === this.length - 1) return this.#lastStart;
     let start = 0;
     for (let i = 0; i < index; i++) start += this.#sizeAt(start);
     return start;
@@ -179,9 +190,10 @@ export class PackedEntries {
     this.#readVarint();
     const isSame = kind === ENTRY_KIND_SHARED_NAMES;
     const count = isSame ? this.#sharedFieldNames.length : this.#readVarint();
-    const fields: ByteString[] = [];
+    // `push` would allocate space for 17 elements.
+    const fields = new Array<ByteString>(count);
     for (let i = 0; i < count; i++)
-      fields.push(isSame && i % 2 === 0 ? this.#sharedFieldNames[i]! : this.#readString());
+      fields[i] = isSame && i % 2 === 0 ? this.#sharedFieldNames[i]! : this.#readString();
     return fields;
   }
 

@@ -32,6 +32,8 @@ export function streamId(ms: Uint64, seq: Uint64): StreamId {
 
 /** Compares two IDs, returning a negative number, zero or a positive number. */
 export function compareStreamIds(a: StreamId, b: StreamId): number {
+  // Most ranges end at this ID, and comparing a number with a bigint is a call into V8's runtime.
+  if (b === MAX_STREAM_ID && typeof a.ms === 'number') return -1;
   if (a.ms !== b.ms) return a.ms < b.ms ? -1 : 1;
   if (a.seq !== b.seq) return a.seq < b.seq ? -1 : 1;
   return 0;

@@ -251,8 +251,9 @@ export class StreamLog {
 
   /** Returns the index just past the last entry whose ID is at most `to`. */
   #upperBound(chunk: StreamChunk, to: StreamId): number {
+    if (compareStreamIds(chunk.idAt(chunk.length - 1), to) <= 0) return chunk.length;
     const at = chunk.lowerBound(to);
-    return at < chunk.length && compareStreamIds(chunk.idAt(at), to) === 0 ? at + 1 : at;
+    return compareStreamIds(chunk.idAt(at), to) === 0 ? at + 1 : at;
   }
 
   /** Returns a chunk for writing, first replacing it with a copy if it is frozen. */

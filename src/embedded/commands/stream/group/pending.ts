@@ -109,11 +109,11 @@ function pendingEntriesReply(
   nowMs: number,
 ): Reply {
   const found: Reply[] = [];
-  let nack = list.ceiling(from);
-  while (found.length < count && nack !== undefined && compareStreamIds(nack, to) <= 0) {
+  list.visitFrom(from, (nack) => {
+    if (found.length >= count || compareStreamIds(nack, to) > 0) return false;
     if (nack.isIdle(minIdleMs, nowMs)) found.push(nackReply(nack, nowMs));
-    nack = list.after(nack);
-  }
+    return true;
+  });
   return found;
 }
 

@@ -4,6 +4,8 @@
  * are too large for an int64, in which case they wrap around.
  */
 import { type ByteString, bytes } from '../../../../base/bytes.ts';
+import { readLatin1 } from '../../../../base/memory/latin1.ts';
+import { writeSafeInteger } from '../../../../base/number/write-number.ts';
 import { canonicalUint64, type StreamId, type Uint64 } from '../../../../base/structs/stream-id.ts';
 
 /** The maximum length of a stream ID argument, set by the size of the buffer that Redis parses it in. */
@@ -13,9 +15,15 @@ const MAX_SAFE_DIGITS = 15;
 const MIN_INT64 = -(2n ** 63n);
 const UINT64_MODULUS = 2n ** 64n;
 
-/** Formats an ID such as `1526919030474-55`. */
-export function formatStreamId(id: StreamId): ByteString {
-  return bytes(`${id.ms}-${id.seq}`);
+const DASH = 45;
+const scratch = Buffer.alloc(MAX_ID_LENGTH);
+
+/** Formats an ID such as `1526919030474-55`. This is a hot path, and V8 would format the time as a double. */
+export function formatStreamId({ ms, seq }: StreamId): ByteString {
+  if (typeof ms !== 'number' || typeof seq !== 'number') return bytes(`${ms}-${seq}`);
+  const dash = writeSafeInteger(scratch, 0, ms);
+  scratch[dash] = DASH;
+  return readLatin1(scratch, 0, writeSafeInteger(scratch, dash + 1, seq));
 }
 
 /** Parses `ms-seq`, or `ms` alone with `missingSeq` as the sequence number. Returns undefined for an invalid ID. */

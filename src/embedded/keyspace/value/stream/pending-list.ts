@@ -93,6 +93,16 @@ export class PendingList {
     return at < leaf.length ? leaf[at] : this.#leaves[index + 1]?.[0];
   }
 
+  /** Visits the entries from `id` on, until `visit` returns false. Don't add or remove entries meanwhile. */
+  visitFrom(id: StreamId, visit: (nack: Nack) => boolean): void {
+    const first = this.#leafIndexOf(id);
+    for (let index = first; index < this.#leaves.length; index++) {
+      const leaf = this.#leaves[index]!;
+      for (let at = index === first ? lowerBound(leaf, id) : 0; at < leaf.length; at++)
+        if (!visit(leaf[at]!)) return;
+    }
+  }
+
   /** Adds an entry whose id is not in the list. */
   add(nack: Nack): void {
     this.#size++;

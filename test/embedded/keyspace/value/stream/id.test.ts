@@ -8,13 +8,19 @@ import {
   parseStreamId,
 } from '../../../../../src/embedded/keyspace/value/stream/id.ts';
 
-const anyHalf = fc.oneof(fc.nat(9), fc.maxSafeNat(), fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }));
+const anyHalf = fc.oneof(
+  fc.nat(9),
+  fc.nat(15).map((digits) => 10 ** digits),
+  fc.maxSafeNat(),
+  fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
+);
 
 describe('parsing and formatting stream IDs', () => {
   it('round-trips any ID', async () => {
     await fc.assert(
       fc.property(anyHalf, anyHalf, (ms, seq) => {
         const id = streamId(ms, seq);
+        expect(formatStreamId(id)).toBe(`${ms}-${seq}`);
         expect(parseStreamId(formatStreamId(id), 7)).toEqual(id);
       }),
     );

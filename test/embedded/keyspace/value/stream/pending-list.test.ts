@@ -55,6 +55,9 @@ describe('PendingList', () => {
           plain(list.after(probe)),
           all.find((id) => compareStreamIds(id, probe) > 0),
         );
+        const visited: unknown[] = [];
+        list.visitFrom(probe, (nack) => visited.push(plain(nack)) < 150);
+        assert.deepEqual(visited, all.filter((id) => compareStreamIds(id, probe) >= 0).slice(0, 150));
       }),
       { numRuns: 60 },
     );
