@@ -92,6 +92,7 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'base/memory/stack.ts checksUntilQuickCheck':
     'counts down to when a faster, equivalent function is created',
   'base/memory/free-memory.ts processMemoryBudget': 'the memory of the process, which all engines share',
+  'base/memory/buffer-pool.ts bufferPool': 'spare memory, whose contents are never read',
   'base/memory/heap.ts collector': "V8's heap, which all engines share",
   'test-tools/race/environment.ts firstCallByTest': 'one entry for each test, held weakly',
   'test-tools/race/missing-await.ts ownJestHandlers': "the handlers that it has added to the process's Jest",

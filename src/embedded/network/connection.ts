@@ -7,6 +7,7 @@ import type { ByteString } from '../../base/bytes.ts';
 import { isRangeError } from '../../base/error.ts';
 import { REPLY_TOO_LARGE } from '../../base/error-reply.ts';
 import { realQueueMicrotask } from '../../base/event-loop.ts';
+import { bufferPool, MIN_POOLED_BYTES } from '../../base/memory/buffer-pool.ts';
 import { ErrorReply, Push, type Reply, ReplySequence } from '../../base/reply.ts';
 import { HOUSEKEEPING, type Timer } from '../../base/world.ts';
 import { formatClientLine } from '../core/client/client-line.ts';
@@ -470,14 +471,23 @@ export class Connection implements Peer {
       this.#core.stats.outputBytes += length;
       this.#trafficStats.sent += length;
       this.#core.stats.socketWriteCount++;
-      if (this.#transport.writeWithoutCopy === undefined) this.#transport.write(this.#writer.view());
-      else this.#transport.writeWithoutCopy(this.#writer.copy());
-      if (this.#transport.pendingBytes === 0) this.#writer.reset();
-      else this.#writer.detachBuffer();
+      this.#writeReplies();
     }
     if (!this.#closing) return;
     this.#closeSession();
     this.#transport.end();
+  }
+
+  #writeReplies(): void {
+    const transport = this.#transport;
+    const writer = this.#writer;
+    let detached: Buffer | undefined;
+    if (transport.writeWithoutCopy !== undefined) transport.writeWithoutCopy(writer.copy());
+    else if (writer.length < MIN_POOLED_BYTES) transport.write(writer.view());
+    // The socket of a closed connection may not have finished with the buffer.
+    else transport.write(writer.view(), () => detached && !this.#closed && bufferPool.recycle(detached));
+    if (transport.pendingBytes === 0) writer.reset();
+    else detached = writer.take();
   }
 
   /** Closes the connection when its client leaves more output unread than `client-output-buffer-limit` allows. */

@@ -2,7 +2,8 @@
  * The payload format of DUMP and FUNCTION DUMP: RDB-encoded content, a two-byte RDB version and an eight-byte checksum.
  * The footer lets RESTORE reject payloads that are truncated, modified or from a newer server.
  */
-import { type ByteString, bytes, toBuffer } from '../../base/bytes.ts';
+import { type ByteString, fromBuffer } from '../../base/bytes.ts';
+import { bufferPool } from '../../base/memory/buffer-pool.ts';
 import { Crc64 } from './crc64.ts';
 import { RDB_TYPE } from './rdb-format.ts';
 import { isBorrowedType, magicWordOf, type RdbDialect, REDIS_7_0, REDIS_8_8 } from './rdb-version.ts';
@@ -24,12 +25,14 @@ const TYPES_NEWER_THAN_7_0: ReadonlySet<number | undefined> = new Set([
 /** Appends the version and checksum to the content. */
 export function appendPayloadFooter(content: Uint8Array, dialect = REDIS_7_0): ByteString {
   const { length } = content;
-  const sealed = Buffer.allocUnsafe(length + FOOTER_LENGTH);
+  const sealed = bufferPool.take(length + FOOTER_LENGTH);
   sealed.set(content);
   sealed.writeUInt16LE(rdbVersionForType(content[0], dialect), length);
   const end = length + VERSION_BYTES;
   sealed.set(new Crc64().update(sealed.subarray(0, end)).digest(), end);
-  return bytes(sealed.latin1Slice());
+  const payload = fromBuffer(sealed);
+  bufferPool.recycle(sealed);
+  return payload;
 }
 
 function rdbVersionForType(type: number | undefined, dialect: RdbDialect): number {
@@ -38,7 +41,7 @@ function rdbVersionForType(type: number | undefined, dialect: RdbDialect): numbe
 }
 
 export interface VerifiedPayload {
-  /** The payload's bytes, including the footer. */
+  /** The payload's bytes, including the footer, in a buffer that you may recycle. */
   readonly content: Buffer;
   /** Whether the value's type byte has Valkey's meaning. */
   readonly isValkey: boolean;
@@ -51,7 +54,8 @@ export function verifyPayload(
   { maxRestoreVersions, firstVersionWithOptionalChecksum }: RdbDialect = REDIS_7_0,
 ): VerifiedPayload | undefined {
   if (payload.length < FOOTER_LENGTH) return undefined;
-  const content = toBuffer(payload);
+  const content = bufferPool.take(payload.length);
+  content.latin1Write(payload);
   const end = content.length - FOOTER_LENGTH;
   const version = content.readUInt16LE(end);
   const magicWord = magicWordOf(version);

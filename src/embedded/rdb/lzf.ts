@@ -6,6 +6,7 @@
  * back-reference. Its upper three bits are the length minus 2 (if they are 7, the next byte is added). Its lower five
  * bits, together with the reference's last byte, are the distance minus 1.
  */
+import { bufferPool, MIN_POOLED_BYTES } from '../../base/memory/buffer-pool.ts';
 
 const TABLE_BITS = 16;
 const TABLE_MASK = 2 ** TABLE_BITS - 1;
@@ -35,8 +36,6 @@ const MAX_TABLE_POSITION = 2 ** 31 - 1;
  * checks.
  */
 const OUTPUT_SLACK_BYTES = 4;
-/** Output buffers larger than this aren't kept for reuse. */
-const MAX_REUSED_BUFFER_BYTES = 2 ** 16;
 
 /**
  * Compresses strings. The hash table isn't cleared between strings, because that would take longer than compressing
@@ -51,36 +50,31 @@ export class LzfCompressor {
   /** The position where the current input begins. */
   #inputStartPosition = 0;
 
-  /** The reusable output buffer. */
-  #output = new Uint8Array(0);
+  /** The output buffer for short strings. */
+  readonly #output = Buffer.allocUnsafeSlow(MIN_POOLED_BYTES);
 
   /**
-   * Compresses a string, or returns undefined if the result would exceed `limit` bytes. The result is only valid until
-   * the next call.
+   * Compresses a string, and calls `use` unless the result would exceed `limit` bytes. The result is only valid during
+   * that call.
    */
-  compress(input: Uint8Array, limit: number): Uint8Array | undefined {
-    if (input.length === 0 || limit <= 0) return undefined;
+  compress(input: Uint8Array, limit: number, use: (compressed: Uint8Array) => void): void {
+    if (input.length === 0 || limit <= 0) return;
     if (this.#inputStartPosition + input.length >= MAX_TABLE_POSITION) {
       this.#table.fill(0);
       this.#inputStartPosition = 0;
     }
-    const output = this.#getOutputBuffer(limit);
+    const capacity = limit + OUTPUT_SLACK_BYTES;
+    const output = capacity <= this.#output.length ? this.#output : bufferPool.take(capacity);
     const size = compressInto(output, limit, input, {
       table: this.#table,
       inputStartPosition: this.#inputStartPosition,
     });
     this.#inputStartPosition += input.length;
-    return size === 0 ? undefined : output.subarray(0, size);
-  }
-
-  #getOutputBuffer(limit: number): Uint8Array {
-    if (limit + OUTPUT_SLACK_BYTES > MAX_REUSED_BUFFER_BYTES)
-      return new Uint8Array(limit + OUTPUT_SLACK_BYTES);
-    if (this.#output.length < limit + OUTPUT_SLACK_BYTES)
-      this.#output = new Uint8Array(Math.min(2 * limit + OUTPUT_SLACK_BYTES, MAX_REUSED_BUFFER_BYTES));
-    return this.#output;
+    if (size > 0) use(output.subarray(0, size));
+    if (output !== this.#output) bufferPool.recycle(output);
   }
 }
+
 /** The hash table of earlier positions, and the position at which the current input starts. */
 interface MatchTable {
   readonly table: Int32Array;
@@ -183,12 +177,9 @@ function writeReference(output: Uint8Array, start: number, { distance, length }:
   return at;
 }
 
-/**
- * Decompresses `input`. Returns undefined if it is corrupt or doesn't expand to exactly `length` bytes. The caller must
- * check that `length` is safe to allocate.
- */
-export function decompressLzf(input: Uint8Array, length: number): Uint8Array | undefined {
-  const output = new Uint8Array(length);
+/** Fills `output` with the decompressed `input`. Returns false if that is corrupt, or expands to another length. */
+export function decompressLzf(input: Uint8Array, output: Uint8Array): boolean {
+  const { length } = output;
   const inputLength = input.length;
   let at = 0;
   let to = 0;
@@ -196,18 +187,18 @@ export function decompressLzf(input: Uint8Array, length: number): Uint8Array | u
     const control = input[at++]!;
     if (control < MAX_LITERALS) {
       const end = at + control + 1;
-      if (end > inputLength || to + control + 1 > length) return undefined;
+      if (end > inputLength || to + control + 1 > length) return false;
       while (at < end) output[to++] = input[at++]!;
       continue;
     }
     const code = control >> 5;
     const isLong = code === EXTENDED_LENGTH_THRESHOLD;
-    if (at + (isLong ? 2 : 1) > inputLength) return undefined;
+    if (at + (isLong ? 2 : 1) > inputLength) return false;
     const count = code + 2 + (isLong ? input[at++]! : 0);
     const from = to - ((control & 0x1f) << 8) - 1 - input[at++]!;
-    if (from < 0 || to + count > length) return undefined;
+    if (from < 0 || to + count > length) return false;
     for (let i = 0; i < count; i++) output[to + i] = output[from + i]!;
     to += count;
   }
-  return to === length ? output : undefined;
+  return to === length;
 }

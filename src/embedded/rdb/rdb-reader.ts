@@ -4,6 +4,7 @@
  * middle of a value, it throws Shortage, and the caller retries with more bytes.
  */
 import { type ByteString, bytes, MAX_STRING_BYTES } from '../../base/bytes.ts';
+import { bufferPool, MIN_POOLED_BYTES } from '../../base/memory/buffer-pool.ts';
 import { readLatin1 } from '../../base/memory/latin1.ts';
 import { decompressLzf, MAX_EXPANSION_RATIO } from './lzf.ts';
 import { NeedMoreBytes, RdbCorruptionError } from './rdb-corruption-error.ts';
@@ -113,7 +114,9 @@ export class RdbReader {
     if (encoding !== STRING_ENCODING.lzf) return bytes(String(this.#readEncodedInteger(encoding)));
     const plain = this.#readCompressed();
     this.#reserveString(plain.length);
-    return bytes(plain.latin1Slice());
+    const text = readLatin1(plain, 0, plain.length);
+    bufferPool.recycle(plain);
+    return text;
   }
 
   /**
@@ -210,10 +213,11 @@ export class RdbReader {
     const length = this.readLength();
     if (length > MAX_STRING_BYTES) throw this.corruptionError('a string is too long');
     const compressed = this.readRaw(compressedLength);
-    const plain =
-      length > compressedLength * MAX_EXPANSION_RATIO ? undefined : decompressLzf(compressed, length);
-    if (plain === undefined) throw this.corruptionError('a compressed string is corrupt');
-    return Buffer.from(plain.buffer, plain.byteOffset, plain.byteLength);
+    if (length <= compressedLength * MAX_EXPANSION_RATIO) {
+      const plain = length < MIN_POOLED_BYTES ? Buffer.allocUnsafe(length) : bufferPool.take(length);
+      if (decompressLzf(compressed, plain)) return plain;
+    }
+    throw this.corruptionError('a compressed string is corrupt');
   }
 
   #readUint32(): number {

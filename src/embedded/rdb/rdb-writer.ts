@@ -3,6 +3,7 @@
  * compressed if that saves space, and raw otherwise.
  */
 import type { ByteString } from '../../base/bytes.ts';
+import { bufferPool } from '../../base/memory/buffer-pool.ts';
 import { writeLatin1 } from '../../base/memory/latin1.ts';
 import { parseInt64 } from '../../base/number/number.ts';
 import { LzfCompressor } from './lzf.ts';
@@ -18,8 +19,8 @@ const MIN_COMPRESSION_GAIN_BYTES = 4;
 /** The maximum size of an encoded number, in bytes. */
 const MAX_NUMBER_BYTES = 9;
 
-/** `take` allocates a new buffer as large as the old one, but no larger than this. */
-const MAX_NEW_BUFFER_BYTES = 2 ** 17;
+/** The largest buffer that a writer has after `take` or `reset`. */
+const MAX_EMPTY_BUFFER_BYTES = 2 ** 17;
 
 /** Options that control how strings are encoded. */
 export interface RdbWriterOptions {
@@ -29,7 +30,7 @@ export interface RdbWriterOptions {
 
 export class RdbWriter {
   #compressor: LzfCompressor | undefined;
-  #bytes = Buffer.allocUnsafeSlow(INITIAL_CAPACITY);
+  #bytes: Buffer = Buffer.allocUnsafeSlow(INITIAL_CAPACITY);
   #length = 0;
 
   constructor({ compresses = true }: RdbWriterOptions = {}) {
@@ -48,7 +49,7 @@ export class RdbWriter {
     return this.#length;
   }
 
-  /** Returns the bytes written so far, without copying them. Later writes may change them. */
+  /** Returns the bytes written so far, without copying them. They are valid until the next write or `reset`. */
   view(): Buffer {
     return this.#bytes.subarray(0, this.#length);
   }
@@ -56,14 +57,17 @@ export class RdbWriter {
   /** Returns the bytes written so far, which will not change, and continues in a new buffer. */
   take(): Buffer {
     const taken = this.view();
-    this.#bytes = Buffer.allocUnsafeSlow(Math.min(this.#bytes.length, MAX_NEW_BUFFER_BYTES));
+    this.#bytes = Buffer.allocUnsafeSlow(Math.min(this.#bytes.length, MAX_EMPTY_BUFFER_BYTES));
     this.#length = 0;
     return taken;
   }
 
-  /** Discards everything written so far, and reuses the buffer. */
+  /** Discards everything written so far. */
   reset(): void {
     this.#length = 0;
+    if (this.#bytes.length <= MAX_EMPTY_BUFFER_BYTES) return;
+    bufferPool.recycle(this.#bytes);
+    this.#bytes = bufferPool.take(MAX_EMPTY_BUFFER_BYTES);
   }
 
   writeByte(value: number): void {
@@ -179,14 +183,17 @@ export class RdbWriter {
    */
   #compress(start: number, length: number): void {
     if (length < MIN_BYTES_TO_COMPRESS || this.#compressor === undefined) return;
-    const plain = this.#bytes.subarray(this.#length - length, this.#length);
-    const compressed = this.#compressor.compress(plain, length - MIN_COMPRESSION_GAIN_BYTES);
-    if (compressed === undefined) return;
-    this.#length = start;
-    this.writeByte((LENGTH_KIND.encoded << 6) | STRING_ENCODING.lzf);
-    this.writeLength(compressed.length);
-    this.writeLength(length);
-    this.writeRaw(compressed);
+    this.#compressor.compress(
+      this.#bytes.subarray(this.#length - length, this.#length),
+      length - MIN_COMPRESSION_GAIN_BYTES,
+      (compressed) => {
+        this.#length = start;
+        this.writeByte((LENGTH_KIND.encoded << 6) | STRING_ENCODING.lzf);
+        this.writeLength(compressed.length);
+        this.writeLength(length);
+        this.writeRaw(compressed);
+      },
+    );
   }
 
   #writeLength64(value: bigint): void {
@@ -196,8 +203,7 @@ export class RdbWriter {
 
   #reserve(count: number): void {
     if (this.#length + count <= this.#bytes.length) return;
-    const grown = Buffer.allocUnsafeSlow(Math.max(this.#bytes.length * 2, this.#length + count));
-    grown.set(this.view());
-    this.#bytes = grown;
+    const size = Math.max(this.#bytes.length * 2, this.#length + count);
+    this.#bytes = bufferPool.grow(this.#bytes, this.#length, size);
   }
 }

@@ -4,6 +4,7 @@
  * slower: a short bulk string takes about 25 ns this way, and 150 ns through an intermediate string.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
+import { bufferPool } from '../../base/memory/buffer-pool.ts';
 import { formatG } from '../../base/number/number.ts';
 import { formatShortest } from '../../base/number/shortest-double.ts';
 import {
@@ -25,8 +26,8 @@ import {
 const INITIAL_CAPACITY = 1024;
 
 /**
- * When the writer is reset, a buffer larger than this is freed if less than a quarter of it was used. A buffer larger
- * than MAX_RETAINED_CAPACITY is always freed.
+ * When the writer is reset, a buffer larger than this is recycled if less than a quarter of it was used. A buffer
+ * larger than MAX_RETAINED_CAPACITY is always recycled.
  */
 const MAX_UNDERUSED_CAPACITY = 64 * 1024;
 const MAX_RETAINED_CAPACITY = 1024 * 1024;
@@ -88,7 +89,7 @@ export class ReplyWriter {
     return this.#length;
   }
 
-  /** Returns the bytes written so far, without copying. They may be overwritten after the next `reset`. */
+  /** Returns the bytes written so far, without copying. They are valid until the next `write` or `reset`. */
   view(): Buffer {
     return this.#buffer.subarray(0, this.#length);
   }
@@ -106,26 +107,24 @@ export class ReplyWriter {
     return copy;
   }
 
-  /** Empties the buffer for reuse. Later writes overwrite anything that `view` returned. */
+  /** Empties the buffer for reuse. */
   reset(): void {
     const capacity = this.#buffer.length;
     const isIdle = capacity > MAX_UNDERUSED_CAPACITY && this.#length < capacity / 4;
-    if (isIdle || capacity > MAX_RETAINED_CAPACITY) this.#buffer = EMPTY_BUFFER;
+    if (isIdle || capacity > MAX_RETAINED_CAPACITY) {
+      bufferPool.recycle(this.#buffer);
+      this.#buffer = EMPTY_BUFFER;
+    }
     this.#length = 0;
     this.#depth = 0;
     if (this.#openArrays.length > 0) this.#openArrays.length = 0;
   }
 
-  /** Switches to a new buffer, so that anything `view` returned stays valid. */
-  detachBuffer(): void {
-    this.#buffer = EMPTY_BUFFER;
-    this.#length = 0;
-  }
-
   /** Returns the bytes written so far and switches to a new buffer, so that the result stays valid. */
   take(): Buffer {
     const taken = this.view();
-    this.detachBuffer();
+    this.#buffer = EMPTY_BUFFER;
+    this.#length = 0;
     return taken;
   }
 
@@ -295,9 +294,7 @@ export class ReplyWriter {
   #grow(needed: number): void {
     if (needed > MAX_CAPACITY) throw new RangeError('the reply is larger than 2 GB');
     const doubled = Math.min(this.#buffer.length * 2, MAX_CAPACITY);
-    const grown = Buffer.allocUnsafeSlow(Math.max(needed, doubled, INITIAL_CAPACITY));
-    grown.set(this.view());
-    this.#buffer = grown;
+    this.#buffer = bufferPool.grow(this.#buffer, this.#length, Math.max(needed, doubled, INITIAL_CAPACITY));
   }
 }
 

@@ -1,16 +1,17 @@
 /**
  * GrowingBuffer: accumulates incoming chunks in one buffer that doubles when full. It never allocates for bytes that a
- * client has announced but not sent, and it frees a large buffer when cleared.
+ * client has announced but not sent, and it recycles a large buffer when cleared.
  */
+import { bufferPool } from '../../base/memory/buffer-pool.ts';
 
 const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 const INITIAL_CAPACITY = 64;
 
-/** When a buffer larger than this is emptied, it is freed instead of being reused. */
+/** When a buffer larger than this is emptied, it goes back to the pool. */
 const MAX_RETAINED_CAPACITY = 4 * 1024;
 
 export class GrowingBuffer {
-  /** The backing buffer, of which the first `length` bytes are content. It is replaced when it grows. */
+  /** The backing buffer, of which the first `length` bytes are content. Don't keep it past `append` or `clear`. */
   bytes: Buffer = EMPTY_BUFFER;
   length = 0;
 
@@ -30,13 +31,13 @@ export class GrowingBuffer {
 
   clear(): void {
     this.length = 0;
-    if (this.bytes.length > MAX_RETAINED_CAPACITY) this.bytes = EMPTY_BUFFER;
+    if (this.bytes.length <= MAX_RETAINED_CAPACITY) return;
+    bufferPool.recycle(this.bytes);
+    this.bytes = EMPTY_BUFFER;
   }
 
   #grow(length: number, max: number): void {
     const doubled = Math.max(this.bytes.length * 2, INITIAL_CAPACITY);
-    const grown = Buffer.allocUnsafeSlow(Math.max(length, Math.min(doubled, max)));
-    grown.set(this.bytes.subarray(0, this.length));
-    this.bytes = grown;
+    this.bytes = bufferPool.grow(this.bytes, this.length, Math.max(length, Math.min(doubled, max)));
   }
 }

@@ -1,6 +1,8 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { IS_WINDOWS, localSocketPath } from '../../support/platform.ts';
@@ -50,6 +52,23 @@ describe('client connections', () => {
       const requests = ['RPUSH jobs kept', 'PUBLISH news x', 'DEL jobs'].map((line) => line.split(' '));
       expect(await other.pipeline(requests)).toEqual([':1\r\n', ':0\r\n', ':1\r\n']);
     }
+  });
+
+  it("large replies that wait for a slow reader aren't overwritten by other clients' traffic", async () => {
+    const { engine, port, dial } = await serve();
+    const sizes = [20_000, 300_000, 1_500_000];
+    for (const size of sizes) engine.call('SET', `slow:${size}`, 's'.repeat(size));
+    const slow = connect(port, '127.0.0.1').pause();
+    open.push({ close: () => slow.destroy() });
+    const busy = await dial();
+    const rounds = Array.from({ length: 8 }, () => sizes).flat();
+    for (const size of rounds) {
+      slow.write(`GET slow:${size}\r\n`);
+      const value = 'b'.repeat(size);
+      expect((await busy.call('ECHO', value)) === `$${size}\r\n${value}\r\n`).toBe(true);
+    }
+    const expected = rounds.map((size) => `$${size}\r\n${'s'.repeat(size)}\r\n`).join('');
+    expect((await text(slow.end())) === expected).toBe(true);
   });
 
   it('a half-closed client gets all its replies, including those of slow scripts and large values', async () => {

@@ -4,14 +4,25 @@ import { describe, expect, it } from 'vitest';
 import { decompressLzf, LzfCompressor } from '../../../src/embedded/rdb/lzf.ts';
 import { repetitive } from './compressible-input.ts';
 
+function compress(compressor: LzfCompressor, input: Uint8Array, limit: number): Uint8Array | undefined {
+  let copy: Uint8Array | undefined;
+  compressor.compress(input, limit, (compressed) => (copy = Uint8Array.from(compressed)));
+  return copy;
+}
+
+function decompress(input: Uint8Array, length: number): Uint8Array | undefined {
+  const output = new Uint8Array(length);
+  return decompressLzf(input, output) ? output : undefined;
+}
+
 describe('LZF', () => {
   it('round-trips any input', async () => {
     const compressor = new LzfCompressor();
     await fc.assert(
       fc.property(repetitive, (input) => {
-        const compressed = compressor.compress(input, input.length + 100);
+        const compressed = compress(compressor, input, input.length + 100);
         if (compressed === undefined) assert.equal(input.length, 0);
-        else assert.deepEqual(decompressLzf(compressed, input.length), input);
+        else assert.deepEqual(decompress(compressed, input.length), input);
       }),
       { numRuns: 500 },
     );
@@ -21,20 +32,20 @@ describe('LZF', () => {
     const used = new LzfCompressor();
     await fc.assert(
       fc.property(repetitive, (input) => {
-        expect(used.compress(input, 10_000)).toEqual(new LzfCompressor().compress(input, 10_000));
+        expect(compress(used, input, 10_000)).toEqual(compress(new LzfCompressor(), input, 10_000));
       }),
       { numRuns: 50 },
     );
   });
 
-  it('returns undefined if the output would exceed the limit', async () => {
+  it('produces nothing if the output would exceed the limit', async () => {
     await fc.assert(
       fc.property(repetitive, fc.nat(4000), (input, limit) => {
-        const compressed = new LzfCompressor().compress(input, limit);
+        const compressed = compress(new LzfCompressor(), input, limit);
         if (compressed !== undefined) expect(compressed.length).toBeLessThanOrEqual(limit);
       }),
     );
-    expect(new LzfCompressor().compress(Buffer.from('abcdefghijklmnopqrstuvwxyz'), 22)).toBeUndefined();
+    expect(compress(new LzfCompressor(), Buffer.from('abcdefghijklmnopqrstuvwxyz'), 22)).toBeUndefined();
   });
 
   const A_TO_D = [3, 97, 98, 99, 100] as const;
@@ -49,20 +60,20 @@ describe('LZF', () => {
     ['a back-reference with no previous output', [0x20, 0], 3],
     ['a back-reference that runs past the expected length', [...A_TO_D, 0x20, 0], 6],
   ])('rejects %s', (_what, input, length) => {
-    expect(decompressLzf(Uint8Array.from(input), length)).toBeUndefined();
+    expect(decompress(Uint8Array.from(input), length)).toBeUndefined();
   });
 
   it('allows a back-reference to overlap its own output', () => {
-    expect(decompressLzf(Uint8Array.from([0, 97, 0xe0, 1, 0]), 11)).toEqual(
+    expect(decompress(Uint8Array.from([0, 97, 0xe0, 1, 0]), 11)).toEqual(
       Uint8Array.from(new Array(11).fill(97)),
     );
   });
 
-  it('never throws on random input', async () => {
+  it('never throws on random input, or leaves stale bytes in an output that it accepts', async () => {
     await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(2000), (input, length) => {
-        const output = decompressLzf(input, length);
-        if (output !== undefined) expect(output.length).toBe(length);
+        const outputs = [0, 255].map((stale) => new Uint8Array(length).fill(stale));
+        if (outputs.every((output) => decompressLzf(input, output))) expect(outputs[0]).toEqual(outputs[1]);
       }),
       { numRuns: 2000 },
     );

@@ -1,6 +1,7 @@
 /** Serialises single values for DUMP and RESTORE, in redis-server's payload format. */
 
 import { BAD_DUMP_PAYLOAD, OUT_OF_MEMORY } from '../../../base/error-reply.ts';
+import { bufferPool } from '../../../base/memory/buffer-pool.ts';
 import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
 import { MAX_UNCHECKED_BYTES } from '../../../base/memory/heap.ts';
 import { ErrorReply } from '../../../base/reply.ts';
@@ -31,15 +32,18 @@ export function createSerializer(core: Core): Serializer {
     const made =
       writers.get(compresses) ?? new ValueWriter(new RdbWriter({ compresses }), core.config, dialectOf(core));
     writers.set(compresses, made);
-    made.writer.reset();
     return made;
   }
 
   return {
     dump(value) {
       const values = writerFor(core.config.rdbcompression);
-      values.writeTypeAndValue(value);
-      return appendPayloadFooter(values.writer.view(), dialectOf(core));
+      try {
+        values.writeTypeAndValue(value);
+        return appendPayloadFooter(values.writer.view(), dialectOf(core));
+      } finally {
+        values.writer.reset();
+      }
     },
     restore(payload) {
       const opened = verifyPayload(payload, dialectForRestore(core));
@@ -49,6 +53,8 @@ export function createSerializer(core: Core): Serializer {
       } catch (error) {
         if (!(error instanceof RdbCorruptionError)) throw error;
         return badDataError(core, opened, error.message);
+      } finally {
+        bufferPool.recycle(opened.content);
       }
     },
   };

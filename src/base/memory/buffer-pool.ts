@@ -1,0 +1,55 @@
+/**
+ * BufferPool: recycles the large buffers that requests and replies only need for a moment. V8 marks the whole heap after
+ * about every 64 MB of new buffers, so without the pool, a large value would cost more the more keys are stored beside it.
+ *
+ * Spare buffers are held weakly, so a full garbage collection frees them.
+ */
+
+/** Smaller buffers aren't worth pooling, and larger ones would waste too much when rounded up to a power of two. */
+export const MIN_POOLED_BYTES = 2 ** 14;
+const MAX_POOLED_BYTES = 2 ** 24;
+
+export class BufferPool {
+  /** The spare memory, by its size. */
+  readonly #spares = new Map<number, WeakRef<ArrayBufferLike>[]>();
+  readonly #borrowed = new WeakSet<ArrayBufferLike>();
+
+  /** Returns a buffer that may contain old data. You can keep it instead of recycling it. */
+  take(size: number): Buffer {
+    if (size < MIN_POOLED_BYTES || size > MAX_POOLED_BYTES) return Buffer.allocUnsafeSlow(size);
+    const capacity = 1 << (32 - Math.clz32(size - 1));
+    const memory = this.#takeSpare(capacity) ?? Buffer.allocUnsafeSlow(capacity).buffer;
+    this.#borrowed.add(memory);
+    return Buffer.from(memory, 0, size);
+  }
+
+  /**
+   * Takes back the buffer that `view` is part of, if it came from the pool. Nothing may use any view of it afterwards,
+   * because it will contain another client's data.
+   */
+  recycle(view: Uint8Array): void {
+    if (view.length < MIN_POOLED_BYTES || !this.#borrowed.delete(view.buffer)) return;
+    const spares = this.#spares.get(view.buffer.byteLength) ?? [];
+    spares.push(new WeakRef(view.buffer));
+    this.#spares.set(view.buffer.byteLength, spares);
+  }
+
+  /** Moves the first `length` bytes of a buffer to one of the given size, and recycles the old one. */
+  grow(buffer: Buffer, length: number, size: number): Buffer {
+    const grown = this.take(size);
+    grown.set(buffer.subarray(0, length));
+    this.recycle(buffer);
+    return grown;
+  }
+
+  #takeSpare(capacity: number): ArrayBufferLike | undefined {
+    const spares = this.#spares.get(capacity) ?? [];
+    while (spares.length > 0) {
+      const memory = spares.pop()?.deref();
+      if (memory !== undefined) return memory;
+    }
+    return undefined;
+  }
+}
+
+export const bufferPool = new BufferPool();
