@@ -2,8 +2,9 @@
  * LCS: returns the longest common subsequence of two strings, its length, or the positions of the matches. It uses
  * Redis's algorithm, so it picks the same subsequence when there are several.
  */
-import { type ByteString, bytes, EMPTY } from '../../../base/bytes.ts';
+import { type ByteString, bytes, EMPTY, toBuffer } from '../../../base/bytes.ts';
 import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
+import { bufferPool } from '../../../base/memory/buffer-pool.ts';
 import { ErrorReply, MapReply, type Reply } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
@@ -45,7 +46,7 @@ export const lcs = command(
     const b = textOf(second);
     checkTableSize(ctx, a, b);
     if (options.wantsLength) return computeLcsLength(a, b);
-    const found = backtrack(a, b, buildLengthTable(a, b));
+    const found = findLcs(a, b);
     return options.wantsIndexes ? matchesReply(found, options) : found.subsequence;
   },
 );
@@ -82,37 +83,46 @@ function checkTableSize(ctx: Context, a: ByteString, b: ByteString): void {
   if (size > ctx.config['proto-max-bulk-len']) throw LCS_TABLE_TOO_LARGE;
 }
 
-/**
- * Builds the dynamic programming table. Cell (i, j), at index i * (b.length + 1) + j, is the LCS length of the first i
- * bytes of `a` and the first j bytes of `b`.
- */
-function buildLengthTable(a: ByteString, b: ByteString): Uint32Array {
+/** Cell (i, j) of the table, at index i * (b.length + 1) + j, is the LCS length of the first i bytes of `a` and j of `b`. */
+function findLcs(a: ByteString, b: ByteString): LcsResult {
   const width = b.length + 1;
-  const table = new Uint32Array((a.length + 1) * width);
-  for (let i = 1; i <= a.length; i++) {
-    const byte = a.charCodeAt(i - 1);
-    const row = i * width;
-    for (let j = 1; j < width; j++) {
-      if (byte === b.charCodeAt(j - 1)) table[row + j] = table[row - width + j - 1]! + 1;
-      else table[row + j] = Math.max(table[row - width + j]!, table[row + j - 1]!);
-    }
-  }
-  return table;
+  const memory = bufferPool.take((a.length + 1) * width * TABLE_CELL_BYTES);
+  const table = new Int32Array(memory.buffer, 0, (a.length + 1) * width).fill(0, 0, width);
+  const bytesOfB = toBuffer(b);
+  for (let i = 0; i < a.length; i++)
+    fillRow(table, { above: i * width, row: (i + 1) * width }, a.charCodeAt(i), bytesOfB);
+  const found = backtrack(a, b, table);
+  bufferPool.recycle(memory);
+  return found;
 }
 
 /** Computes only the length, which needs just one row of the table at a time. */
 function computeLcsLength(a: ByteString, b: ByteString): number {
-  const row = new Uint32Array(b.length + 1);
-  for (let i = 0; i < a.length; i++) {
-    const byte = a.charCodeAt(i);
-    let diagonal = 0;
-    for (let j = 1; j < row.length; j++) {
-      const above = row[j]!;
-      row[j] = byte === b.charCodeAt(j - 1) ? diagonal + 1 : Math.max(above, row[j - 1]!);
-      diagonal = above;
-    }
+  const table = new Int32Array(b.length + 1);
+  const bytesOfB = toBuffer(b);
+  for (let i = 0; i < a.length; i++) fillRow(table, { above: 0, row: 0 }, a.charCodeAt(i), bytesOfB);
+  return table[b.length]!;
+}
+
+/** Computes the row for a byte of `a` from the row above, which it may overwrite. */
+function fillRow(
+  table: Int32Array,
+  starts: { readonly above: number; readonly row: number },
+  byte: number,
+  b: Uint8Array,
+): void {
+  const { above, row } = starts;
+  const width = b.length;
+  let diagonal = 0;
+  let left = 0;
+  table[row] = 0;
+  for (let j = 1; j <= width; j++) {
+    const up = table[above + j]!;
+    // A cell is `diagonal` or one more. It is one more if the bytes match, or if a neighbour already is. Branches would be mispredicted.
+    left = diagonal + ((((byte ^ b[j - 1]!) - 1) >>> 31) | (up - diagonal) | (left - diagonal));
+    table[row + j] = left;
+    diagonal = up;
   }
-  return row[b.length]!;
 }
 
 /** A run of bytes that both strings share: where it starts in each, and its length. */
@@ -128,7 +138,7 @@ interface LcsResult {
   readonly matches: readonly Match[];
 }
 
-function backtrack(a: ByteString, b: ByteString, table: Uint32Array): LcsResult {
+function backtrack(a: ByteString, b: ByteString, table: Int32Array): LcsResult {
   const width = b.length + 1;
   const matches: Match[] = [];
   let text = '';
