@@ -24,6 +24,13 @@ export class KeySet {
     this.#table = new KeyTable(seed);
   }
 
+  /** Creates a set with the keys in this order. Returns undefined if a key is duplicated. */
+  static fromDistinct(keys: readonly ByteString[]): KeySet | undefined {
+    const set = new KeySet();
+    set.#table.reserve(keys.length);
+    return set.#table.addMany(keys) === keys.length ? set : undefined;
+  }
+
   get size(): number {
     return this.#table.size;
   }

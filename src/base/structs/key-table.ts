@@ -293,7 +293,7 @@ export class KeyTable {
 
   /** Slow path of `addMany`, for when the table must grow or is being rehashed. */
   #addEach(added: readonly ByteString[]): number {
-    for (const [i, key] of added.entries()) if (this.findOrAdd(key) >= 0) return i;
+    for (let i = 0; i < added.length; i++) if (this.findOrAdd(added[i]!) >= 0) return i;
     return added.length;
   }
 

@@ -7,6 +7,16 @@ import { KeySet } from '../../../src/base/structs/key-set.ts';
 const name = (i: number): ByteString => bytes(`m${i}`);
 
 describe('KeySet', () => {
+  it.each([0, 1, 8, 9, 20, 21, 500])(
+    'is created from %i distinct keys in order, unless one is repeated',
+    (count) => {
+      const keys = Array.from({ length: count }, (_, i) => name(i));
+      const set = KeySet.fromDistinct(keys);
+      expect([set?.keys, keys.every((key) => set?.has(key))]).toEqual([keys, true]);
+      expect(KeySet.fromDistinct([name(0), ...keys, name(0)])).toBeUndefined();
+    },
+  );
+
   it('matches a Set after any sequence of writes', async () => {
     await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(40), fc.boolean()), { maxLength: 200, size: 'max' }), (steps) => {

@@ -52,9 +52,9 @@ export class SetValue implements ObjectValue {
 
   /** Creates a set with the hashtable or listpack encoding. Returns undefined if a member is duplicated. */
   static fromMembers(members: readonly ByteString[], encoding = 'hashtable'): SetValue | undefined {
+    const table = KeySet.fromDistinct(members);
+    if (table === undefined) return undefined;
     const created = new SetValue();
-    const table = new KeySet();
-    for (const member of members) if (!table.add(member)) return undefined;
     created.#intset = undefined;
     if (encoding === 'listpack') created.#listpackMembers = table;
     else created.#hashTable = table;

@@ -5,6 +5,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { PrefetchedSlots } from '../../../base/structs/hash-table/prefetch.ts';
 import type { IncrementalWalk } from '../../../base/structs/hash-table/walk.ts';
+import { KeySet } from '../../../base/structs/key-set.ts';
 import type { SizeLimits } from './size-limits.ts';
 import { type DatabaseContext, expectClass, type MeasureOptions, type ObjectValue } from './value.ts';
 import { sampledStringBytes } from './value-size.ts';
@@ -66,7 +67,7 @@ export class ZSetValue implements ObjectValue {
     isListpack: boolean,
   ): ZSetValue | undefined {
     if (isListpack)
-      return new Set(members).size < members.length
+      return KeySet.fromDistinct(members) === undefined
         ? undefined
         : ZSetValue.#fromRepresentation(ZSetList.fromListpack(scores, members));
     const tree = ZSetTree.fromSorted(scores, members);

@@ -107,10 +107,12 @@ const INTEGER_WIDTHS = [2, 3, 4, 8] as const;
 /** Returns all items as strings. @throws RdbCorruptionError if the listpack is corrupt */
 export function readListpack(bytes: Buffer, offset: number): ByteString[] {
   const reader = new ListpackReader(bytes, offset);
-  const items: ByteString[] = [];
-  while (!reader.isAtEnd) items.push(reader.readString());
   const count = bytes.readUInt16LE(4);
-  if (count !== UNKNOWN_COUNT && count !== items.length)
+  // Loading is a hot path, and `push` would allocate space for 17 elements.
+  const items = new Array<ByteString>(count === UNKNOWN_COUNT ? 0 : count);
+  let length = 0;
+  while (!reader.isAtEnd) items[length++] = reader.readString();
+  if (count !== UNKNOWN_COUNT && count !== length)
     throw new RdbCorruptionError('a listpack has the wrong item count in its header', offset);
   return items;
 }

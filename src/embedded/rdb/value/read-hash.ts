@@ -13,7 +13,7 @@ import type { RdbCollection, RdbHash } from './rdb-value.ts';
 export interface OpenCollection {
   readonly count: number;
   /** How many items make one part, if they are nodes that contain many elements each. */
-  readonly partSize?: number;
+  readonly partSize?: number | undefined;
   read(reader: RdbReader, count: number): RdbCollection;
 }
 

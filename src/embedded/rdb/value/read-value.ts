@@ -63,7 +63,7 @@ const NODES_PER_PART = 16;
 const MAX_METERED_PACKED_BYTES = 2 ** 20;
 
 function opener(read: OpenCollection['read'], partSize?: number): CollectionOpener {
-  return (reader) => ({ count: reader.readLength(), read, ...(partSize && { partSize }) });
+  return (reader) => ({ count: reader.readLength(), read, partSize });
 }
 
 /** The types that are stored as a count, followed by that many items. */
@@ -190,11 +190,11 @@ function readPackedHash(reader: RdbReader, unpack: Unpack): RdbHash {
 function readPackedZSet(reader: RdbReader, unpack: Unpack): RdbZSet {
   const items = readPacked(reader, unpack);
   if (items.length % 2 !== 0) throw reader.corruptionError('a sorted set has a member without a score');
-  const members: ByteString[] = [];
-  const scores: number[] = [];
-  for (let at = 0; at < items.length; at += 2) {
-    members.push(items[at]!);
-    scores.push(parseScore(items[at + 1]!, reader));
+  const members = new Array<ByteString>(items.length / 2);
+  const scores = new Array<number>(members.length);
+  for (let at = 0; at < members.length; at++) {
+    members[at] = items[2 * at]!;
+    scores[at] = parseScore(items[2 * at + 1]!, reader);
   }
   return { kind: 'zset', members, scores, isPacked: true };
 }
@@ -232,13 +232,13 @@ function parseScore(text: ByteString, reader: RdbReader): number {
   return score;
 }
 
-function readQuicklist(count: number, read: () => readonly ByteString[]): RdbList {
-  const elements: ByteString[] = [];
-  for (let left = count; left > 0; left--) for (const element of read()) elements.push(element);
+function readQuicklist(count: number, read: () => ByteString[]): RdbList {
+  const elements = count === 0 ? [] : read();
+  for (let left = count - 1; left > 0; left--) for (const element of read()) elements.push(element);
   return { kind: 'list', elements };
 }
 
-function readQuicklistNode(reader: RdbReader): readonly ByteString[] {
+function readQuicklistNode(reader: RdbReader): ByteString[] {
   const container = reader.readLength();
   if (container === QUICKLIST_CONTAINER.plain) return [reader.readString()];
   if (container !== QUICKLIST_CONTAINER.packed)
