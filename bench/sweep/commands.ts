@@ -16,11 +16,12 @@ import { compare, type Filter, type Measure } from './compare.ts';
 
 /** Elements in a collection. */
 const SIZES = [10_000, 100_000];
-/** A batch repeats its row about as often as the peer manages in this time. */
-const BATCH_MICROS = 10_000;
+/** A batch repeats its row about as often as the peer manages in this time, so that it includes garbage collection. */
+const BATCH_MICROS = 30_000;
 const TRIAL_MICROS = 500;
 const SETTLE_MS = 1000;
-const WARM_UPS = 10;
+/** A new command makes V8 compile the server's request loop again, which takes longer than a batch. */
+const WARM_UP_MICROS = 400_000;
 const MAX_LABEL_LENGTH = 70;
 const END_MARK = 'the-end-of-the-batch';
 
@@ -49,13 +50,16 @@ async function* sweepSuite(suite: CommandSuite, lines: readonly string[], size: 
     const [ourLine = '', peerLine = ourLine] = line.split(' | ');
     const [ourBatch, peerBatch] = [await prepare(ours, ourLine, size), await prepare(peer, peerLine, size)];
     const trialCount = Math.ceil(TRIAL_MICROS / (await peerBatch(1)()));
-    const micros = Math.max(await peerBatch(trialCount)(), (await ourBatch(trialCount)()) / 10);
-    const count = Math.ceil(BATCH_MICROS / micros);
-    const measures = {
-      ours: ourBatch(count),
-      peer: peerBatch(count),
-      warmUps: Math.min(count + 1, WARM_UPS),
-    };
+    const peerMicros = await peerBatch(trialCount)();
+    const countFor = (ourMicros: number): number =>
+      Math.ceil(BATCH_MICROS / Math.max(peerMicros, ourMicros / 10));
+    let count = trialCount;
+    for (let usedMicros = 0; usedMicros < WARM_UP_MICROS;) {
+      const micros = await ourBatch(count)();
+      usedMicros += micros * count;
+      count = countFor(micros);
+    }
+    const measures = { ours: ourBatch(count), peer: peerBatch(count), warmUps: 0 };
     yield* compare({ label: labelOf(line, size), peerName: suite.server, ...measures });
   }
   ours.stop();
