@@ -52,7 +52,11 @@ const SUBCOMMANDS: readonly Program[] = [
   { ours: 'locks --url $REDIS', peer: `${NODE}; redis-cli -u $REDIS --scan --pattern 'lock:*'` },
   { ours: 'pause-locks 1ms --url $REDIS', peer: NODE, isFixed: true },
   { ours: 'resume-locks --url $REDIS', peer: NODE, isFixed: true },
-  { ours: "serve --port $PORT --save '' --dir data", peer: `${REDIS_SERVER} --dir data`, ready: /Ready to/ },
+  ...['data', 'hashes'].map((directory) => ({
+    ours: `serve --port $PORT --save '' --dir ${directory}`,
+    peer: `${REDIS_SERVER} --dir ${directory}`,
+    ready: /Ready to/,
+  })),
   { ours: 'cluster --port 0', peer: IDLE_NODE, ready: /ready/i, isFixed: true },
   { ours: 'sentinel --port 0 --server-port 0', peer: IDLE_NODE, ready: /ready/i, isFixed: true },
   { ours: 'race visits.race.mjs', peer: TESTS },

@@ -1,7 +1,16 @@
 /** Creates the project in which the sweep runs programs: scripts, tests, a log and a snapshot, in proportion to a scale. */
 
 import { createHash } from 'node:crypto';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { Redis } from 'ioredis';
@@ -16,6 +25,10 @@ export interface Project {
 const FILL = `for i = 1, tonumber(ARGV[1]) do
   if i % 10 == 0 then redis.call('HSET', 'cart:' .. i, 'item', 'sku-' .. i % 5000, 'count', i % 7)
   else redis.call('SET', 'token:' .. i, 'account-' .. i * 31, 'EX', 86400) end
+end`;
+
+const FILL_HASHES = `for i = 1, tonumber(ARGV[1]) do
+  redis.call('HSET', 'user:' .. i, 'name', 'user ' .. i, 'email', i .. '@example.com', 'age', i % 90)
 end`;
 
 const createScript = (index: number): string => `-- Reserves seats for show ${index}.
@@ -95,6 +108,7 @@ export async function createProject(scale: number): Promise<Project> {
     'editor.txt': createEditorSession(directory, scripts),
     'debugger.txt': `${'next\n'.repeat(3 * scale)}continue\nquit\n`,
     'data/dump.rdb': '',
+    'hashes/dump.rdb': '',
   };
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(directory, path)), { recursive: true });
@@ -103,6 +117,10 @@ export async function createProject(scale: number): Promise<Project> {
   install(directory);
   const redis = await startRedis('--dir', join(directory, 'data'));
   const client = new Redis(redis.port);
+  await client.eval(FILL_HASHES, 0, 100_000 * scale);
+  await client.save();
+  renameSync(join(directory, 'data/dump.rdb'), join(directory, 'hashes/dump.rdb'));
+  await client.flushall();
   await client.eval(FILL, 0, 100_000 * scale);
   await client.save();
   client.disconnect();
