@@ -188,12 +188,13 @@ export class Core implements ExecutorHost {
   }
 
   /**
-   * Copies only the data and functions, as in a replica's full sync.
+   * Copies only the data and functions, as in a replica's full sync. With `sharesValues`, collections aren't
+   * cloned, so a command that changes one also changes it in `other`.
    * @throws ErrorReply OOM if there isn't enough memory
    */
-  copyDataFrom(other: Core): void {
+  copyDataFrom(other: Core, { sharesValues = false } = {}): void {
     other.replication.ifCreated?.applyReceivedWrites();
-    const contents = other.keyspace.databases.map((db) => db.copyContents(this.memory));
+    const contents = other.keyspace.databases.map((db) => db.copyContents(this.memory, sharesValues));
     for (const db of this.keyspace.databases) {
       const source = other.keyspace.databases[db.index];
       const copy = contents[db.index];

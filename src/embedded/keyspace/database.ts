@@ -334,15 +334,16 @@ export class Database {
     this.#host.databaseFlushed(this);
   }
 
-  /** Returns a deep copy of the contents. @throws ErrorReply OOM if there isn't enough memory */
-  copyContents(memory: Pick<MemoryGuard, 'tryReserveForCopy'>): DatabaseContents {
+  /** Returns a copy of the contents, which is deep unless `sharesValues`. @throws ErrorReply OOM if there isn't enough memory */
+  copyContents(memory: Pick<MemoryGuard, 'tryReserveForCopy'>, sharesValues = false): DatabaseContents {
     if (!memory.tryReserveForCopy(this.size)) throw OUT_OF_MEMORY;
+    const copyValue = (value: Value) => {
+      if (typeof value === 'object' && !memory.tryReserveForCopy(elementCount(value))) throw OUT_OF_MEMORY;
+      return cloneValue(value);
+    };
     return {
       table: this.#table.clone(),
-      values: this.#values.map((value) => {
-        if (typeof value === 'object' && !memory.tryReserveForCopy(elementCount(value))) throw OUT_OF_MEMORY;
-        return cloneValue(value);
-      }),
+      values: sharesValues ? this.#values.slice() : this.#values.map(copyValue),
       expiry: this.#expiryHeap.clone(),
       accessStamps: this.#accessStamps.clone(),
     };
