@@ -68,7 +68,7 @@ export class RedisHost implements ExclusiveRouter {
   constructor(runtime: RaceRuntime, { hasReplica, sharesClient }: HostOptions) {
     this.runtime = runtime;
     this.server = new RedisServer(runtime, { hasReplica });
-    this.server.onWrite = (db, argv, listKeys) => this.seededKeys.recordWrite(db, argv, listKeys);
+    this.server.onWrite = (write) => this.seededKeys.recordWrite(write);
     this.#sharesClient = sharesClient;
     this.connectSteps = new ConnectStepTracker(runtime);
     this.network = {

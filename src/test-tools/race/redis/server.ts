@@ -1,4 +1,4 @@
-/** The embedded Redis on which schedules run. It is emptied before each one, and records which keys each step touches. */
+/** The embedded Redis on which schedules run. Its data is reset before each one, and records which keys each step touches. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { SERVERS_KEY } from '../../../base/clock/test-servers.ts';
 import { realSetImmediate } from '../../../base/event-loop.ts';
@@ -17,6 +17,7 @@ import { createClusterCommand } from '../../testing/cluster.ts';
 import type { Servers } from '../../testing/servers.ts';
 import { type Access, Footprint, type Write } from '../runtime/actor.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
+import { DataCopy } from './data-copy.ts';
 import { formatArgument } from './format-reply.ts';
 import {
   countActiveJobs,
@@ -26,6 +27,7 @@ import {
   recogniseQueue,
 } from './job-queues.ts';
 import { runsLockScript } from './lock-scripts.ts';
+import { hasUndeclaredKeys, type KeyWrite } from './seeded-keys.ts';
 import { SetupCache } from './setup-cache.ts';
 
 /** The address that clients appear to be connected to, whatever address they were given. */
@@ -59,6 +61,15 @@ export interface KeyAccess {
   mayOverwrite: boolean;
 }
 
+/** The result of the `data` option. */
+interface StartingData {
+  /** TTLs and stream IDs depend on the time, so the data only applies to schedules that start at this one. */
+  readonly startMs: number;
+  readonly install: () => void;
+  /** Returns the writes as one string, in which random IDs can be looked up. */
+  readonly describe: () => string;
+}
+
 export function resourceName({ db, key }: KeyLocation): string {
   return `${db} ${key}`;
 }
@@ -75,7 +86,8 @@ export class RedisServer {
   /** If set, it is called after each scheduled request. */
   onKeyAccesses: ((accesses: readonly KeyAccess[]) => void) | undefined;
   /** If set, it is called before each command that may write. */
-  onWrite: ((db: number, argv: Argv, listKeys: () => readonly ByteString[] | 'all') => void) | undefined;
+  onWrite: ((write: KeyWrite) => void) | undefined;
+  startingData: StartingData | undefined;
   readonly setupCache = new SetupCache({
     run: ({ db, argv }) => this.#runInternalRequest(db, argv),
     copyData: () => this.#copyData(),
@@ -90,6 +102,8 @@ export class RedisServer {
   /** Every new client sends INFO, which takes longer than the rest of a typical schedule's commands. */
   #readyCheckReply: Reply | undefined;
   #unreplicatedWrite: EffectGroup | undefined;
+  /** The copy whose values the server has borrowed. */
+  #installedCopy: DataCopy | undefined;
   /** The scheduled request that is running, and its footprint. */
   #runningRequest: { readonly request: Request; readonly footprint: Footprint } | undefined;
 
@@ -109,8 +123,8 @@ export class RedisServer {
     const invoke = core.executor.invoke.bind(core.executor);
     core.executor.invoke = (command, argv) => {
       if (command.name === 'eval' || command.name === 'evalsha') this.#recordQueue(argv);
-      if (command.mask & FLAGS.write)
-        this.onWrite?.(core.executor.ctx.db.index, argv, () => listWrittenKeys(command, argv));
+      this.#installedCopy?.recordCommand(command, argv);
+      if (command.mask & FLAGS.write) this.onWrite?.({ db: core.executor.ctx.db.index, command, argv });
       if (this.#runningRequest !== undefined) {
         addKeysToFootprint(this.#runningRequest.footprint, core.executor.ctx.db.index, { command, argv });
         if (this.onKeyAccesses) this.#recordAccesses(command, argv, this.#runningRequest.request);
@@ -334,20 +348,39 @@ export class RedisServer {
     );
   }
 
-  /** Runs `setup` on the empty server. A replica has to see each write, so none is skipped then. */
+  /** Runs `write` on the empty server, and keeps the result as the data that `runSetup` starts with. */
+  async recordStartingData(write: () => Promise<void>): Promise<void> {
+    const { onWrite } = this;
+    const writes: string[] = [];
+    this.reset();
+    this.onWrite = ({ argv }) => writes.push(argv.join(' '));
+    await write().finally(() => (this.onWrite = onWrite));
+    const text = writes.join(' ');
+    this.startingData = { startMs: this.#runtime.startMs, install: this.#copyData(), describe: () => text };
+  }
+
+  /** Call this after `reset`. A replica has to see each write of `setup`, so none is skipped then. */
   async runSetup(setup: () => Promise<void>): Promise<void> {
+    if (this.startingData !== undefined) {
+      this.startingData.install();
+      this.#runtime.seeded.push(this.startingData.describe);
+    }
     if (this.#replica === undefined) this.setupCache.begin(this.#runtime.clock.nowMs);
     try {
       await setup();
     } finally {
-      for (const { db, argv } of this.setupCache.end()) this.onWrite?.(db, argv, () => 'all');
+      for (const write of this.setupCache.end()) this.onWrite?.(write);
     }
   }
 
   #copyData(): () => void {
-    const { core: copy } = createEngine(this.#runtime);
-    copy.copyDataFrom(this.engine.core);
-    return () => this.engine.core.copyDataFrom(copy);
+    const copy = new DataCopy(this.engine.core, () => createEngine(this.#runtime).core);
+    return () => {
+      copy.install(this.engine.core);
+      this.#installedCopy = copy;
+      this.#unreplicatedWrite = undefined;
+      this.#replica?.engine.core.copyDataFrom(copy.original);
+    };
   }
 
   /** Copies the data and functions, and returns a function that adds them again after `reset`. */
@@ -369,6 +402,7 @@ export class RedisServer {
    */
   reset(): void {
     this.publishedMessages = [];
+    this.#installedCopy = undefined;
     this.runInternalCommand(0, 'FLUSHALL');
     this.runInternalCommand(0, 'FUNCTION', 'FLUSH');
   }
@@ -400,16 +434,6 @@ function createEngineWorld(runtime: RaceRuntime): World {
 function createsOnlyIfMissing({ name }: Command, argv: Argv): boolean {
   if (name === 'set') return argv.slice(3).some((option) => option.toLowerCase() === 'nx');
   return name === 'setnx' || name === 'msetnx' || name === 'hsetnx';
-}
-
-/** Scripts can use any key, and so can the patterns of `SORT … BY` and `SORT … GET`. */
-function hasUndeclaredKeys({ group, name }: Command): boolean {
-  return group === 'scripting' || name === 'sort' || name === 'sort_ro';
-}
-
-function listWrittenKeys(command: Command, argv: Argv): readonly ByteString[] | 'all' {
-  const positions = keyPositions(command.keys ?? [], argv) ?? [];
-  return positions.length === 0 || hasUndeclaredKeys(command) ? 'all' : positions.map((at) => argv[at]!);
 }
 
 function addKeysToFootprint(

@@ -7,14 +7,14 @@ import type { ByteString } from '../../../base/bytes.ts';
 import type { Reply } from '../../../base/reply.ts';
 import type { Session } from '../../../embedded/core/client/session.ts';
 import { type Command, FLAGS } from '../../../embedded/core/command/command.ts';
-import { areSameWrites, type SetupWrite } from './seeded-keys.ts';
+import { isSameWrite, type KeyWrite } from './seeded-keys.ts';
 
 /** Fewer arguments than this run faster than the data can be copied. */
 const MIN_ARGUMENT_COUNT = 200;
 /** A `setup` that is recorded this often is different each time. */
 const MAX_RECORDINGS = 3;
 
-interface AnsweredWrite extends SetupWrite {
+interface AnsweredWrite extends KeyWrite {
   readonly resp: number;
   readonly reply: Reply;
 }
@@ -27,7 +27,7 @@ interface Recording {
 }
 
 interface CachedServer {
-  run(write: SetupWrite): void;
+  run(write: KeyWrite): void;
   /** Copies the data, and returns a function that puts that copy in place. */
   copyData(): () => void;
 }
@@ -46,7 +46,7 @@ export class SetupCache {
     this.#server = server;
   }
 
-  /** Call this when the server is empty. */
+  /** Call this when the server contains only the starting data, which is the same at the same time. */
   begin(nowMs: number): void {
     this.#startedAtMs = nowMs;
     this.#writes = [];
@@ -66,12 +66,12 @@ export class SetupCache {
     }
     const writes = this.#writes;
     const known = this.#isSkipping ? this.#recording?.writes[writes.length] : undefined;
-    if (known?.resp === resp && areSameWrites([known], [{ db: db.index, argv }])) {
+    if (known?.resp === resp && isSameWrite(known, { db: db.index, command, argv })) {
       writes.push(known);
       return known.reply;
     }
     this.#runSkippedWrites();
-    const write = { db: db.index, argv: [...argv], resp, reply: run() as Reply };
+    const write = { db: db.index, command, argv: [...argv], resp, reply: run() as Reply };
     writes.push(write);
     return write.reply;
   }
@@ -83,7 +83,7 @@ export class SetupCache {
   }
 
   /** Returns the writes that haven't run, because their data was copied instead. */
-  end(): readonly SetupWrite[] {
+  end(): readonly KeyWrite[] {
     const [writes, recording] = [this.#writes ?? [], this.#recording];
     if (this.#isSkipping && recording?.writes.length === writes.length) {
       this.#isSkipping = false;

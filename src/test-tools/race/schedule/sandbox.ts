@@ -193,9 +193,9 @@ export class Sandbox {
       );
   }
 
-  /** Runs `setup` or `finally` to completion. Its commands run at once, and virtual time passes when it sleeps. */
-  async runHook(name: string, work: () => unknown): Promise<CallOutcome> {
-    const actor = new Actor(-1, 'hook');
+  /** Runs `data`, `setup` or `finally` to completion. Its commands run at once, and virtual time passes when it sleeps. */
+  async runHook(name: string, work: () => unknown, actorIndex = -1): Promise<CallOutcome> {
+    const actor = new Actor(actorIndex, 'hook');
     this.start(actor, work);
     for (let sleeps = 0; sleeps < MAX_HOOK_SLEEPS; sleeps++) {
       await this.quiescence.settle([actor]);
