@@ -60,6 +60,11 @@ export const clients = [take, take];`;
   expect(settled).toEqual([expect.stringMatching(/No race in any interleaving/), undefined]);
 });
 
+it('starts from the `data` that the file exports', async () => {
+  const [text] = await run(`${ADD}\nexport const data = { total: 40 };`);
+  expect(text).toMatch(/total is 41, but/);
+});
+
 const CLIENTS = "[(redis: any) => redis.incr('a')]";
 
 it.each([
@@ -68,6 +73,7 @@ it.each([
   ['export const setUp = () => {};', '"setUp" would be ignored. Rename it to "setup"'],
   ["export const fault = ['crash'];", '"fault" would be ignored. Rename it to "faults"'],
   ['export const seconds = 5;', '"seconds" would be ignored. Pass --seconds instead'],
+  ['export default { data: {} };', '"data" would be ignored. Export it in the same way as "clients"'],
   ['export default { always() {} };', '"always" would be ignored. Export it in the same way as "clients"'],
 ])('refuses %s', async (line, problem) => {
   const [text, code] = await run(`export const clients = ${CLIENTS};\n${line}`);
@@ -77,7 +83,7 @@ it.each([
 
 it.each([
   'export function checkout() {} export function order() {} export function worker() {}',
-  'export const setupUser = () => {}; export const clientA = {};',
+  'export const setupUser = () => {}; export const clientA = {}; export const date = 1;',
   'export const invariant = () => {}; export const always = invariant;',
 ])('accepts the helpers in %s', async (line) => {
   const [text] = await run(`export const clients = ${CLIENTS};\n${line}`);
