@@ -80,6 +80,11 @@ export class SeededKeys<Value> {
     this.#touchedKeys = addWrittenKeys(this.#touchedKeys, write);
   }
 
+  /** Call this after `endSetup`, for keys whose value changes without a write. */
+  markTouched(keys: readonly ByteString[]): void {
+    if (this.#touchedKeys !== 'all') for (const key of keys) this.#touchedKeys.add(key);
+  }
+
   isTouched(key: string): boolean {
     return this.#touchedKeys === 'all' || this.#touchedKeys.has(key);
   }

@@ -102,7 +102,7 @@ export class RedisServer {
   /** Every new client sends INFO, which takes longer than the rest of a typical schedule's commands. */
   #readyCheckReply: Reply | undefined;
   #unreplicatedWrite: EffectGroup | undefined;
-  /** The copy whose values the server has borrowed. */
+  /** The last copy whose values the server has borrowed. */
   #installedCopy: DataCopy | undefined;
   /** The scheduled request that is running, and its footprint. */
   #runningRequest: { readonly request: Request; readonly footprint: Footprint } | undefined;
@@ -340,6 +340,11 @@ export class RedisServer {
     return this.findKeys(accepts).filter(({ db, key }) => databases[db]?.expiryOf(key) !== undefined);
   }
 
+  listKeysWithFieldTtls(): readonly ByteString[] {
+    const { keyspace, fieldExpiry } = this.engine.core;
+    return keyspace.databases.flatMap((db) => fieldExpiry.candidateKeysIn(db));
+  }
+
   /** Whether a key has a TTL, and a caller could notice when it expires. */
   get hasUsedKeyWithTtl(): boolean {
     const used = this.#usedResources;
@@ -402,7 +407,6 @@ export class RedisServer {
    */
   reset(): void {
     this.publishedMessages = [];
-    this.#installedCopy = undefined;
     this.runInternalCommand(0, 'FLUSHALL');
     this.runInternalCommand(0, 'FUNCTION', 'FLUSH');
   }

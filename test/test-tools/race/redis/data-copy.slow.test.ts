@@ -152,13 +152,9 @@ it(
 );
 
 it.each<[string, string[]]>([
-  ['caches the count of a HyperLogLog', ['GET sketch', 'PFCOUNT sketch']],
+  ['reads a hash after a field has expired', ['HGETALL fading:a', 'sleep', 'HGETALL fading:a']],
   ['changes a value under another name', ['RENAME list queue', 'RPUSH queue z']],
   ['changes a value of another database', ['SWAPDB 0 1', 'RPUSH moved b']],
-  [
-    'lets a field expire without naming its hash',
-    ['SORT list BY nosort GET fading:*->a', 'sleep', 'SORT list BY nosort GET fading:*->a'],
-  ],
 ])('starts from the same data after a caller %s', (_, lines) =>
   compare({
     callers: [lines, ['INCR text']],

@@ -80,6 +80,22 @@ it('compares a key of `data` that only an interleaving changes, even if `setup` 
   ).rejects.toThrow(/spare is damaged, but .* it is intact/);
 });
 
+it('lists the keys that only a later `setup` writes, so that writing the same value again is no difference', async () => {
+  let runCount = 0;
+  const rewrite = async (redis: Redis) => {
+    if ((await redis.incr('n')) === 2) await redis.set('late', 'x');
+    await redis.decr('n');
+  };
+  const setup = (redis: Redis) => redis.set(runCount++ === 0 ? 'early' : 'late', 'x');
+  const { summary } = await explore({
+    data: { n: 0 },
+    setup,
+    clients: [rewrite, rewrite],
+    sharesMemory: false,
+  });
+  expect(summary).toBe('all orders');
+});
+
 it.each<[unknown, RegExp]>([
   [['a'], /^data must be an object of keys and values, or a function that writes them/],
   [null, /^data must be an object/],
