@@ -1,18 +1,10 @@
 /** Expands file names, directories and glob patterns to the files that may contain scripts. */
-import { access, constants, stat } from 'node:fs/promises';
+import { accessSync, constants, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDynamicPattern } from 'tinyglobby';
+import { tryOrUndefined } from '../../base/error.ts';
 import { describeSystemError } from '../../base/system-error.ts';
-import {
-  DEFAULT_EXCLUDED_GLOBS,
-  type FindOptions,
-  findFiles,
-  JAVASCRIPT_FILES,
-  OTHER_LANGUAGE_FILES,
-} from './file/find-files.ts';
-
-/** Windows and macOS treat `.LUA` as the same extension. */
-const LUA_FILES = '**/*.[lL][uU][aA]';
+import { type FindOptions, findFiles, LUA_FILES, listScriptFiles } from './file/find-files.ts';
 
 export interface FoundFile {
   readonly path: string;
@@ -39,7 +31,7 @@ export async function findScripts(
   const found = new Map<string, FoundFile>();
   const empty: string[] = [];
   for (const arg of args) {
-    const paths = await expandPathArgument(arg, selection);
+    const paths = expandPathArgument(arg, selection);
     if (paths.length === 0)
       empty.push(`no Lua files${selection === 'all' ? ' or source files' : ''} found in ${arg}`);
     for (const path of paths) {
@@ -54,14 +46,16 @@ export async function findScripts(
   return [...found.values()];
 }
 
-async function expandPathArgument(arg: string, selection: FileSelection): Promise<readonly string[]> {
+function expandPathArgument(arg: string, selection: FileSelection): readonly string[] {
   if (arg === '-') return [arg];
   const options = { followsLinks: selection === 'linked-lua' };
-  const found = await stat(arg).catch(() => undefined);
+  const found = tryOrUndefined(() => statSync(arg));
   if (found?.isDirectory()) {
-    await access(arg, constants.R_OK).catch((error: unknown) => {
+    try {
+      accessSync(arg, constants.R_OK);
+    } catch (error) {
       throw new Error(`cannot read ${arg}: ${describeSystemError(error)}`);
-    });
+    }
     return selection === 'all' ? findScriptFilesUnder(arg) : findFilesUnder(arg, [LUA_FILES], options);
   }
   const path = withForwardSlashes(arg);
@@ -80,18 +74,14 @@ async function expandPathArgument(arg: string, selection: FileSelection): Promis
 
 /** Returns the Lua files in a directory, and its source files other than tests and build output. */
 export function findScriptFilesUnder(directory: string): readonly string[] {
-  return [
-    ...findFilesUnder(directory, [LUA_FILES]),
-    ...findFilesUnder(directory, [JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES], {
-      exclude: DEFAULT_EXCLUDED_GLOBS,
-    }),
-  ];
+  // Joining a name normalises the directory, and drops a leading `./`.
+  return listScriptFiles(withForwardSlashes(join(directory, '_')).slice(0, -1));
 }
 
 function findFilesUnder(
   directory: string,
   patterns: readonly string[],
-  options: FindOptions = {},
+  options: FindOptions,
 ): readonly string[] {
   return findFiles(patterns, { ...options, root: directory }).map((path) =>
     withForwardSlashes(join(directory, path)),

@@ -5,6 +5,9 @@ import {
   DEFAULT_EXCLUDED_GLOBS,
   findFiles,
   JAVASCRIPT_FILES,
+  LUA_FILES,
+  listScriptFiles,
+  OTHER_LANGUAGE_FILES,
 } from '../../../../src/script-tools/project/file/find-files.ts';
 import { canCreateLinks } from '../../../support/platform.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
@@ -48,4 +51,44 @@ it('skips the build output of every package, and unreadable directories', () => 
   expect(found.filter((path) => path !== 'closed/a.lua').join(' ')).toBe(
     'a.lua lua/a.lua lua/b/a.lua lua2/a.lua src/a.js',
   );
+});
+
+it("lists the linter's files as the globs do, but not everything in a directory that is named like a source file", () => {
+  const root = createTemporaryDirectory();
+  const directories = [
+    '',
+    'a/',
+    'a-b/',
+    'a/dist/',
+    'test/b/',
+    'a.spec.d/',
+    'outer/',
+    '.git/',
+    'a/node_modules/',
+  ];
+  const names = [
+    'a.LUA',
+    'a.tsx',
+    'a.py',
+    'a.d.ts',
+    'a.test.js',
+    'a_test.go',
+    'atest.js',
+    '.a.js',
+    'a.json',
+    'out',
+  ];
+  for (const path of [
+    ...directories.flatMap((each) => names.map((name) => each + name)),
+    'chart.js/README',
+  ]) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), '');
+  }
+  if (canCreateLinks()) symlinkSync('a.tsx', join(root, 'link.ts'));
+  const expected = [
+    ...findFiles([LUA_FILES], { root }),
+    ...findFiles([JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES], { root, exclude: DEFAULT_EXCLUDED_GLOBS }),
+  ].filter((path) => path !== 'chart.js/README');
+  expect(listScriptFiles(`${root}/`)).toEqual(expected.map((path) => `${root}/${path}`));
 });
