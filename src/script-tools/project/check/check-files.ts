@@ -42,9 +42,8 @@ import {
   META_FILE_PATTERN,
   REDIS_CALL_PATTERN,
 } from './redis-lua.ts';
-import { findRelatedSources, type ProjectSources } from './related-sources.ts';
+import { findRelatedSources } from './related-sources.ts';
 import { SourceLinter } from './source-diagnostics.ts';
-import { loadSummaries } from './source-summary.ts';
 
 export interface CheckResult {
   /** Includes a `not-checked` diagnostic for every script that was skipped. */
@@ -74,30 +73,34 @@ export interface CheckOptions {
  * whether it is reported, never what its diagnostics are.
  */
 export function checkFiles(files: readonly FoundFile[], options: CheckOptions): CheckResult {
+  const { enclosingProject, language, readEditorText = () => undefined } = options;
   const selection = new SelectedFiles(files);
-  const others = (options.enclosingProject?.paths() ?? []).filter((path) => !selection.has(path));
-  const isRead = (path: string) => !isSource(path, options.language);
-  const read = readFiles([...files.map(({ path }) => path), ...others.filter(isRead)], options);
-  const project = openSources(
-    read.sources,
-    others.filter((path) => !isRead(path)),
-    options,
-  );
-  const withSources = (paths: readonly string[]): LoadedFiles => ({
-    ...read,
-    sources: new Map(
-      paths.flatMap((path) => {
-        const text = project.read(path);
-        return text === undefined ? [] : [[path, text] as const];
-      }),
-    ),
-  });
+  const [luaPaths, sourcePaths]: [string[], string[]] = [[], []];
+  for (const path of enclosingProject?.paths() ?? [])
+    (isSource(path, language) ? sourcePaths : luaPaths).push(path);
+  const isOther = (path: string): boolean => !selection.has(path);
+  const read = readFiles([...files.map(({ path }) => path), ...luaPaths.filter(isOther)], options);
+  const readSource = (path: string) => readEditorText(path) ?? tryOrUndefined(() => readSourceFile(path));
+  const withSources = (paths: readonly string[]): LoadedFiles => {
+    const others = paths.filter(isOther).flatMap((path) => {
+      const text = readSource(path);
+      return text === undefined ? [] : [[path, text] as const];
+    });
+    // The first file that has a script decides its name and settings, so the order mustn't depend on the selection.
+    return { ...read, sources: new Map(sortByAbsolutePath([...read.sources, ...others])) };
+  };
   const used = [...read.luaFiles].filter(([file, { includedFiles }]) =>
     [file, ...includedFiles].some((path) => selection.has(path)),
   );
-  const paths = [...files.map(({ path }) => displayPath(path)), ...used.map(([file]) => file)];
-  const related = findRelatedSources(paths, project, options.readEditorText);
-  if (related.length === project.paths.length) return checkContents(withSources(related), selection, options);
+  const targets = [...files.map(({ path }) => displayPath(path)), ...used.map(([file]) => file)];
+  const project = {
+    root: enclosingProject?.roots[0] ?? '.',
+    paths: sourcePaths,
+    read: readSource,
+    readEditorText,
+  };
+  const related = sourcePaths.some(isOther) ? findRelatedSources(targets, project) : undefined;
+  if (related === undefined) return checkContents(withSources(sourcePaths), selection, options);
   // Parsing every source file is slow, so only do it if a diagnostic depends on the rest of the project.
   let needsProject = false;
   const watch =
@@ -111,23 +114,16 @@ export function checkFiles(files: readonly FoundFile[], options: CheckOptions): 
         },
       });
   const linters = { linterFor: (path: string) => watch(options.linters.linterFor(path)) };
-  const result = checkContents(withSources(related), selection, { ...options, linters });
-  return needsProject ? checkContents(withSources(project.paths), selection, options) : result;
+  const part = { ...withSources(related.paths), scriptPaths: related.scriptPaths };
+  const result = checkContents(part, selection, { ...options, linters });
+  return needsProject ? checkContents(withSources(sourcePaths), selection, options) : result;
 }
 
-/** Adds the project's other source files to the selected ones. They are only read when they are needed. */
-function openSources(
-  selected: ReadonlyMap<string, string>,
-  others: readonly string[],
-  { readEditorText = () => undefined }: CheckOptions,
-): ProjectSources {
-  const texts = new Map<string, string | undefined>(selected);
-  const read = (path: string): string | undefined => {
-    if (!texts.has(path)) texts.set(path, readEditorText(path) ?? tryOrUndefined(() => readSourceFile(path)));
-    return texts.get(path);
-  };
-  const onDisk = others.filter((path) => readEditorText(path) === undefined);
-  return { paths: [...selected.keys(), ...others], read, summaries: loadSummaries(onDisk, read) };
+function sortByAbsolutePath<Value>(entries: readonly (readonly [path: string, Value])[]) {
+  return entries
+    .map((entry) => ({ entry, key: resolve(entry[0]).replaceAll('\\', '/') }))
+    .sort((a, b) => (a.key < b.key ? -1 : 1))
+    .map(({ entry }) => entry);
 }
 
 /** The files that the user selected, whichever way their paths are spelled. */
@@ -148,14 +144,14 @@ class SelectedFiles {
 }
 
 function checkContents(
-  { luaFiles, sources, readErrors }: LoadedFiles,
+  { luaFiles, sources, readErrors, scriptPaths }: LoadedFiles,
   selection: SelectedFiles,
   options: CheckOptions,
 ): CheckResult {
   const { linters, language, readEditorText } = options;
   const isSelected = (path: string): boolean => selection.has(path);
   const sourceModules = new SourceModules('.', readEditorText);
-  const allScripts = readEmbeddedAndImportedScripts(sources, sourceModules, language);
+  const allScripts = readEmbeddedAndImportedScripts(sources, sourceModules, { language, scriptPaths });
   const embeddedScripts = allScripts.filter((script) => verbatimLuaFileOf(script) === undefined);
   const analysis = analyzeProject({ luaFiles, sources, allScripts, embeddedScripts }, options);
   const { fragmentAnalyzer: fragments, usageOf } = analysis;
@@ -381,6 +377,8 @@ interface LoadedFiles {
   readonly luaFiles: ReadonlyMap<string, ExpandedScript>;
   /** The text of the application's source files. */
   readonly sources: ReadonlyMap<string, string>;
+  /** The project's source files with scripts, if `sources` lacks some of them. */
+  readonly scriptPaths?: readonly string[];
   /** The error message for each file that can't be read. The other files are still checked. */
   readonly readErrors: ReadonlyMap<string, string>;
 }

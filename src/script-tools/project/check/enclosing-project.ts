@@ -10,6 +10,8 @@ import { findScriptFilesUnder } from '../find-scripts.ts';
 import { CONFIG_FILE_NAME } from './config-file.ts';
 
 export interface EnclosingProject {
+  /** The project's directory, relative to the working directory. Files from several projects give several. */
+  readonly roots: readonly string[];
   /** The project's Lua files and source files. */
   paths(): readonly string[];
   /** Whether the project contains a Lua file with this name. */
@@ -37,15 +39,17 @@ export function findEnclosingProject(files: readonly string[]): EnclosingProject
   const directories = new Set(files.filter((path) => existsSync(path)).map((path) => dirname(resolve(path))));
   const rootOf = (directory: string): string | undefined =>
     own !== undefined && `${directory}${sep}`.startsWith(`${own}${sep}`) ? own : findRoot(directory);
-  const roots = [...new Set([...directories].flatMap((directory) => rootOf(directory) ?? []))];
+  const roots = [...new Set([...directories].flatMap((directory) => rootOf(directory) ?? []))].map(
+    (root) => relative('.', root) || '.',
+  );
   const isTest = (path: string): boolean =>
     TEST_PATH_PATTERN.test(relative(rootOf(dirname(resolve(path))) ?? dirname(path), path));
   const mayBeConcatenatedWith = (other: string, file: string): boolean => !isTest(other) || isTest(file);
   let found: readonly string[] | undefined;
-  const paths = (): readonly string[] =>
-    (found ??= roots.flatMap((root) => findScriptFilesUnder(relative('.', root) || '.')));
+  const paths = (): readonly string[] => (found ??= roots.flatMap(findScriptFilesUnder));
   let code: readonly { readonly path: string; readonly text: string }[] | undefined;
   return {
+    roots,
     paths,
     hasModule: (name) => paths().some((path) => basename(path) === `${name}.lua`),
     mayBeConcatenatedWith,
@@ -93,7 +97,7 @@ function isShared(directory: string): boolean {
 }
 
 function findCodeFiles(root: string): readonly string[] {
-  return findFiles(['**/*'], { root, exclude: NON_CODE_GLOBS }).map((path) => join(root, path));
+  return findFiles(['**/*'], { root, exclude: NON_CODE_GLOBS }).map((path) => resolve(root, path));
 }
 
 function readCodeFile(path: string): string {

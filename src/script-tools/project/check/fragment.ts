@@ -59,7 +59,7 @@ export const UNUSED_RULES: ReadonlySet<RuleName> = new Set(['unused-local', 'unu
 
 /** Whether other code in the project could explain a diagnostic. */
 export function mayBeExplainedByOtherCode({ rule, isFatal }: Diagnostic): boolean {
-  return isFatal === true || UNDECLARED_NAME_RULES.has(rule) || UNUSED_RULES.has(rule);
+  return isFatal === true || UNDECLARED_NAME_RULES.has(rule);
 }
 
 export function createNotCheckedDiagnostic({ line, column }: LineAndColumn, message: string): Diagnostic {

@@ -1,127 +1,137 @@
-/** Finds the source files that may use the files being linted, so that the others needn't be parsed. */
-import { basename, dirname, resolve } from 'node:path';
+/**
+ * Selects the source files that can change the diagnostics of the named files, so that the others needn't be read.
+ *
+ * Scripts only start in the few files that `readEmbeddedAndImportedScripts` searches, which a summary of each file reveals. For
+ * each of those, we record the imports that the evaluator really follows, as a build system records a compiler's reads (a
+ * "verifying trace" in Build Systems à la Carte). So no way of writing an import can hide a file.
+ */
+import { existsSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import {
+  listPathWords,
+  mayContainScript,
+  mayReadLuaFile,
+  toPathWord,
+} from '../embedded/read-source-files.ts';
+import { createScriptFinder } from '../embedded/script-candidate.ts';
 import { SourceModules } from '../embedded/source/source-file.ts';
+import { findTypedLuaImports } from '../file/lua-imports.ts';
 import type { EditorTextLookup } from '../file/read-text.ts';
-import { fileNameToPattern } from './enclosing-project.ts';
-import { listImports, type SourceSummary } from './source-summary.ts';
+import { type FollowedImport, SourceCache } from './source-cache.ts';
 
 export interface ProjectSources {
+  /** The project's directory, relative to the working directory. */
+  readonly root: string;
   readonly paths: readonly string[];
   /** Returns undefined for a file that can't be read. */
-  read(path: string): string | undefined;
-  /** A file with a summary is only read if it may be related. */
-  readonly summaries?: ReadonlyMap<string, SourceSummary>;
+  readonly read: (path: string) => string | undefined;
+  readonly readEditorText: EditorTextLookup;
 }
 
-/**
- * Returns the sources that are among `paths` or name a Lua file among them, those that import such a source, directly or
- * indirectly, and the direct imports of them all.
- */
+export interface RelatedSources {
+  readonly paths: readonly string[];
+  /** All of the project's files that may contain a script. */
+  readonly scriptPaths: readonly string[];
+}
+
+/** Reading fewer files costs no more than the cache. */
+const MIN_CACHED_FILES = 100;
+/** A summary is one of these characters, followed by the file's `listPathWords`, each between spaces. */
+const [HAS_SCRIPT, READS_LUA, PLAIN] = ['s', 'l', '-'];
+
+/** Returns undefined if every source has to be read, because the project is small or has no node_modules for the cache. */
 export function findRelatedSources(
-  paths: readonly string[],
-  sources: ProjectSources,
-  readEditorText: EditorTextLookup | undefined,
-): readonly string[] {
-  const known = new Set(sources.paths);
-  const graph = new ImportGraph(sources, readEditorText);
-  const related = new Set(paths.flatMap((path) => (known.has(path) ? path : (graph.findSource(path) ?? []))));
-  if (related.size === known.size) return sources.paths;
-  const naming = findSourcesNaming(
-    paths.filter((path) => !known.has(path)).map((path) => basename(path, '.lua')),
-    sources,
+  targets: readonly string[],
+  project: ProjectSources,
+): RelatedSources | undefined {
+  const { root, paths, read, readEditorText } = project;
+  if (paths.length < MIN_CACHED_FILES || !existsSync(join(root, 'node_modules'))) return undefined;
+  const cache = new SourceCache(root, readEditorText);
+  const summarizeFile = (path: string) => summarize(read(path));
+  const summaries = paths.map((path) => cache.getSummary(path, summarizeFile) ?? PLAIN);
+  const scriptPaths = paths.filter((_, i) => summaries[i]!.startsWith(HAS_SCRIPT));
+  // A named file may have scripts without being listed, as a test isn't.
+  const words = new Set(
+    [...scriptPaths, ...targets.filter((path) => !path.endsWith('.lua'))].map(toPathWord),
   );
-  for (const path of naming) if (sources.read(path)?.includes('.lua')) related.add(path);
-  // Iterating a Set also visits the entries that are added during the loop.
-  for (const path of related) for (const importer of graph.findImporters(path)) related.add(importer);
-  const needed = new Set([
-    ...naming,
-    ...related,
-    ...[...related].flatMap((path) => graph.findImported(path)),
-  ]);
-  return sources.paths.filter((path) => needed.has(path));
+  const searchedPattern = new RegExp(`^[^${PLAIN}]| (?:${[...words].join('|')}) `);
+  const tracer = new ImportTracer(project, cache, new Set(targets.map((path) => resolve(path))));
+  const related = paths.filter(
+    (path, i) => searchedPattern.test(summaries[i]!) && tracer.reachesTarget(path),
+  );
+  cache.save();
+  return { paths: related, scriptPaths };
 }
 
-function findSourcesNaming(names: readonly string[], { paths, read, summaries }: ProjectSources): string[] {
-  if (names.length === 0) return [];
-  const pattern = new RegExp(`['"\`/](?:${names.map(fileNameToPattern).join('|')})(?:\\.lua\\b|['"\`])`);
-  const endings = names.map((name) => name.split(/[^\w-]/).at(-1));
-  const mayName = new RegExp(endings.map((ending) => (ending ? `${ending} ` : '')).join('|'));
-  return paths.filter((path) => {
-    const summary = summaries?.get(path);
-    return (summary === undefined || mayName.test(summary.nameEndings)) && pattern.test(read(path) ?? '');
-  });
+function summarize(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined;
+  if (mayContainScript(text)) return HAS_SCRIPT;
+  return mayReadLuaFile(text) ? READS_LUA : `${PLAIN} ${listPathWords(text).join(' ')} `;
 }
 
-/** Resolving every import is slow, so only those are resolved whose last segment fits the file in question. */
-class ImportGraph {
-  readonly #sources: ProjectSources;
+class ImportTracer {
+  readonly #project: ProjectSources;
+  readonly #cache: SourceCache;
+  readonly #targets: ReadonlySet<string>;
   readonly #modules: SourceModules;
-  #pathsByStem: Map<string, string[]> | undefined;
-  #importsByStem: Map<string, (readonly [importer: string, specifier: string])[]> | undefined;
+  /** The version that each imported file had before it was read. */
+  readonly #versions = new Map<string, FollowedImport[3]>();
+  readonly #followed = new Map<string, FollowedImport>();
 
-  constructor(sources: ProjectSources, readEditorText: EditorTextLookup | undefined) {
-    this.#sources = sources;
-    this.#modules = new SourceModules('.', readEditorText);
+  constructor(project: ProjectSources, cache: SourceCache, targets: ReadonlySet<string>) {
+    this.#project = project;
+    this.#cache = cache;
+    this.#targets = targets;
+    this.#modules = new SourceModules('.', project.readEditorText, (...each) => this.#record(...each));
   }
 
-  /** Returns the path by which the project knows a source file. */
-  findSource(path: string): string | undefined {
-    if (this.#pathsByStem === undefined) {
-      this.#pathsByStem = new Map();
-      for (const each of this.#sources.paths) addTo(this.#pathsByStem, stemOf(each), each);
-    }
-    const absolute = resolve(path);
-    return this.#pathsByStem.get(stemOf(path))?.find((each) => resolve(each) === absolute);
+  /** Whether the file is a target, or evaluating its strings reads one. */
+  reachesTarget(path: string): boolean {
+    if (this.#targets.has(resolve(path))) return true;
+    const stored = this.#cache.getTrace(path);
+    if (stored?.some((each) => this.#isTarget(each))) return true;
+    if (stored?.every((each) => this.#isCurrent(each))) return false;
+    const trace = this.#trace(resolve(path));
+    if (trace === undefined) return true;
+    if (trace.every(([, , file, version]) => file === undefined || version !== undefined))
+      this.#cache.setTrace(path, trace);
+    return trace.some((each) => this.#isTarget(each));
   }
 
-  findImported(path: string): string[] {
-    return this.#importsOf(path).flatMap((specifier) => this.#resolve(path, specifier) ?? []);
+  #isTarget([, , path = '']: FollowedImport): boolean {
+    return this.#targets.has(path);
   }
 
-  findImporters(path: string): string[] {
-    const imports = (this.#importsByStem ??= this.#indexImports());
-    // An index file is also imported by its directory's name, and as `.` or `..`.
-    const stems = stemOf(path) === 'index' ? ['index', stemOf(dirname(resolve(path))), ''] : [stemOf(path)];
-    return stems
-      .flatMap((stem) => imports.get(stem) ?? [])
-      .filter(([importer, specifier]) => this.#resolve(importer, specifier) === path)
-      .map(([importer]) => importer);
+  /** Resolves the import again, because a new file, alias or link can redirect it. */
+  #isCurrent([directory, specifier, path, version = []]: FollowedImport): boolean {
+    const found = this.#modules.resolveImportPath(directory, specifier);
+    return found === undefined
+      ? path === undefined
+      : resolve(found) === path && this.#cache.isUnchanged(path, version);
   }
 
-  #indexImports(): Map<string, (readonly [string, string])[]> {
-    const imports = new Map<string, (readonly [string, string])[]>();
-    for (const path of this.#sources.paths) {
-      const directory = dirname(path);
-      for (const specifier of this.#importsOf(path)) {
-        const targets = specifier.startsWith('.')
-          ? [specifier]
-          : this.#modules.expandAlias(directory, specifier);
-        for (const target of targets) addTo(imports, stemOf(target), [path, specifier]);
-      }
-    }
-    return imports;
+  #trace(path: string): readonly FollowedImport[] | undefined {
+    this.#keepVersion(path);
+    const text = this.#project.read(path);
+    if (text === undefined) return undefined;
+    this.#followed.clear();
+    // A shared finder would remember values, and so not follow their imports again.
+    createScriptFinder(this.#modules)(this.#modules.add(path, text));
+    for (const file of findTypedLuaImports(path, text))
+      this.#modules.resolveImport({ path }, `./${relative(dirname(path), file)}`);
+    return [...this.#followed.values()];
   }
 
-  #importsOf(path: string): readonly string[] {
-    return this.#sources.summaries?.get(path)?.imports ?? listImports(this.#sources.read(path) ?? '');
+  #record(directory: string, specifier: string, found: string | undefined): void {
+    const path = found && resolve(found);
+    this.#followed.set(
+      `${directory}\0${specifier}`,
+      path === undefined ? [directory, specifier] : [directory, specifier, path, this.#keepVersion(path)],
+    );
   }
 
-  #resolve(importer: string, specifier: string): string | undefined {
-    const imported = this.#modules.resolveImportPath(dirname(importer), specifier);
-    return imported === undefined ? undefined : this.findSource(imported);
+  #keepVersion(path: string): FollowedImport[3] {
+    if (!this.#versions.has(path)) this.#versions.set(path, this.#cache.getSettledVersion(path));
+    return this.#versions.get(path);
   }
-}
-
-/** Returns the last segment of a path or specifier, up to its first dot. */
-function stemOf(path: string): string {
-  const end = path.includes('?') ? path.indexOf('?') : path.length;
-  const start = Math.max(path.lastIndexOf('/', end), path.lastIndexOf('\\', end)) + 1;
-  const dot = path.indexOf('.', start);
-  return path.slice(start, dot === -1 ? end : Math.min(dot, end));
-}
-
-function addTo<Value>(map: Map<string, Value[]>, key: string, value: Value): void {
-  const values = map.get(key);
-  if (values === undefined) map.set(key, [value]);
-  else values.push(value);
 }

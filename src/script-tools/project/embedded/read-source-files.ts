@@ -1,5 +1,5 @@
 /** Reads the scripts that are embedded in the strings of source files. */
-import { basename, dirname } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { checkSize } from '../../../base/file/read-limited.ts';
 import { explainFailure } from '../file/read-text.ts';
 import { collectEmbeddedScripts, type EmbeddedScript } from './embedded-script.ts';
@@ -13,9 +13,17 @@ const MAX_SOURCE_MB = 5;
 
 /** Returns the source. @throws Error if it may contain scripts, but is too large to search for them */
 export function checkSourceSize(path: string, source: string): string {
-  if (!isGenerated(source) && new SourceModule(new SourceFile(path, source)).mayHaveScript)
+  if (mayContainScript(source))
     explainFailure(`the source file ${path}`, () => checkSize(source.length, MAX_SOURCE_MB));
   return source;
+}
+
+export function mayContainScript(source: string): boolean {
+  return !isGenerated(source) && new SourceModule(new SourceFile('', source)).mayHaveScript;
+}
+
+export function mayReadLuaFile(source: string): boolean {
+  return /\.lua['"`?]/.test(source);
 }
 
 /** Whether `tidelock bundle` generated a file. Such files are skipped, because their scripts come from other files. */
@@ -32,28 +40,34 @@ export function readEmbeddedScripts(
   sourceModules: SourceModules,
   language?: string,
 ): readonly EmbeddedScript[] {
-  const scripts = readEmbeddedAndImportedScripts(files, sourceModules, language);
+  const scripts = readEmbeddedAndImportedScripts(files, sourceModules, { language });
   return scripts.filter(({ fragments }) => fragments.some(({ file }) => files.has(file.path)));
+}
+
+interface SearchOptions {
+  readonly language?: string | undefined;
+  /** The project's files with scripts, if `files` is only part of it. A file that imports one of them is searched too. */
+  readonly scriptPaths?: readonly string[] | undefined;
 }
 
 /** Like `readEmbeddedScripts`, but includes the scripts that consist only of imported files. */
 export function readEmbeddedAndImportedScripts(
   files: ReadonlyMap<string, string>,
   sourceModules: SourceModules,
-  language?: string,
+  { language, scriptPaths = [] }: SearchOptions = {},
 ): readonly EmbeddedScript[] {
   const own = [...files].filter(([, source]) => !isGenerated(source));
   const read = own.map(([path, source]) =>
     sourceModules.add(path, source, isSourceFile(path) ? undefined : language),
   );
   const withScripts = read.filter((sourceModule) => sourceModule.mayHaveScript);
-  const imports = buildImportPattern(withScripts.map(({ file }) => file.path));
+  const imports = buildImportPattern([...scriptPaths, ...withScripts.map(({ file }) => file.path)]);
   // Many files share a name such as types.ts, so resolve each candidate import to see which file it really is.
   const isUser = ({ file }: SourceModule): boolean =>
     [...file.source.matchAll(imports)].some(({ 1: path }) => {
       const imported = sourceModules.resolveImport(file, path as string);
       return imported instanceof SourceModule && imported.mayHaveScript;
-    }) || /\.lua['"`?]/.test(file.source);
+    }) || mayReadLuaFile(file.source);
   const users = read.filter((sourceModule) => !sourceModule.mayHaveScript && isUser(sourceModule));
   return collectEmbeddedScripts(
     [...withScripts, ...users].flatMap(createScriptFinder(sourceModules)),
@@ -63,14 +77,33 @@ export function readEmbeddedAndImportedScripts(
 
 /** Builds a pattern that matches import specifiers whose last segment is the name of one of these files. */
 function buildImportPattern(paths: readonly string[]): RegExp {
-  const names = paths.map((path) => {
-    const name = basename(path).replace(/\.\w+$/, '');
-    return (name === 'index' ? basename(dirname(path)) : name).replace(/[^\w-]/g, '.');
-  });
+  const names = new Set(paths.map((path) => toImportName(path).replace(/[^\w-]/g, '.')));
   // The pattern finds a specifier's closing quote first, and then checks the file names with a lookbehind. Otherwise
   // the regex engine would try every name at every character of every path.
   return new RegExp(
-    `['"]([.@~#][^'"\\n]{0,500}(?=['"])(?<=/(?:${names.join('|')})(?:/index)?(?:\\.\\w+)?))['"]`,
+    `['"]([.@~#][^'"\\n]{0,500}(?=['"])(?<=/(?:${[...names].join('|')})(?:/index)?(?:\\.\\w+)?))['"]`,
     'g',
   );
+}
+
+function toImportName(path: string): string {
+  const name = basename(path).replace(/\.\w+$/, '');
+  return name === 'index' ? basename(dirname(resolve(path))) : name;
+}
+
+/** Returns a word that `listPathWords` finds in every source in which `buildImportPattern` finds this file's name. */
+export function toPathWord(path: string): string {
+  return /^[\w-]*/.exec(toImportName(path))?.[0] ?? '';
+}
+
+/** Returns the first word of the name at the end of each quoted path: `user` for `'../user.service/index.js'`. */
+export function listPathWords(source: string): readonly string[] {
+  const paths = source.match(/(?<=['"])[.@~#][^'"\n]{0,500}(?=['"])/g) ?? [];
+  const words = paths
+    .filter((path) => path.includes('/'))
+    .map((path) => {
+      const segments = path.split('/');
+      return /^[\w-]*/.exec(segments.at(/\/index(?:\.\w+)?$/.test(path) ? -2 : -1) ?? '')?.[0] ?? '';
+    });
+  return [...new Set(words)];
 }

@@ -59,6 +59,10 @@ it.each<[string, Files, boolean?]>([
     'a string that is appended to a Lua file',
     { 'clock.lua': DEFINE, 'a.ts': `import clock from './clock.lua?raw'; const A = clock + "${USE}";` },
   ],
+  [
+    'a module with a comment in its import',
+    { 'clock.ts': CLOCK, 'a.ts': `import { CLOCK } from /* x */ './clock'; const A = CLOCK + "${USE}";` },
+  ],
   ['optional text', { 'a.ts': `${CLOCK} const A = CLOCK + (isOn ? "stamp() " : "") + "${USE}";` }],
 ])('renames the uses in %s', async (_, files, hasRoot = true) => {
   expect(await rename(files, hasRoot)).toEqual(

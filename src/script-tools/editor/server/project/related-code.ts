@@ -4,7 +4,6 @@ import { dirname, isAbsolute, join } from 'node:path';
 import { tryOrUndefined } from '../../../../base/error.ts';
 import { decodeSource } from '../../../../base/file/decode.ts';
 import { readExpandedSync } from '../../../../embedded/scripting/include/expand.ts';
-import { findRelatedSources } from '../../../project/check/related-sources.ts';
 import { listLiterals } from '../../../project/embedded/match-piece.ts';
 import { isGenerated, readEmbeddedAndImportedScripts } from '../../../project/embedded/read-source-files.ts';
 import type { ConstantFragment } from '../../../project/embedded/source/fragment.ts';
@@ -12,6 +11,7 @@ import { isSourceFile } from '../../../project/embedded/source/script-selector.t
 import { SourceModules } from '../../../project/embedded/source/source-file.ts';
 import { findFiles, JAVASCRIPT_FILES } from '../../../project/file/find-files.ts';
 import { readPreferringEditor } from '../../../project/file/read-text.ts';
+import { findConnectedSources } from './import-graph.ts';
 import type { Project } from './project.ts';
 import { fromEmbeddedScript, fromLuaFiles, type Script } from './script.ts';
 
@@ -42,11 +42,7 @@ export function readRelatedCode(path: string, project: Project): RelatedCode {
       (file) => [file, textOf(file) ?? tryOrUndefined(() => decodeSource(readFileSync(file))) ?? ''] as const,
     )
     .filter(([, text]) => !isGenerated(text));
-  const texts = new Map(sources);
-  const all = { paths: [...texts.keys()], read: (file: string) => texts.get(file) };
-  const related = new Map(
-    findRelatedSources([path], all, textOf).map((file) => [file, all.read(file) ?? '']),
-  );
+  const related = findConnectedSources(path, new Map(sources), textOf);
   const modules = new SourceModules('.', textOf);
   // A Lua file that is only read has been expanded with its includes already.
   const embedded = readEmbeddedAndImportedScripts(related, modules).filter(

@@ -76,16 +76,22 @@ function indexWords(outermost: readonly Token[]): Map<string, TokenPosition[]> {
 /** The suffixes to try when resolving an import. */
 const IMPORT_SUFFIXES = ['', '.ts', '.tsx', '.js', '.mjs', '.cjs', '.mts', '.cts', '/index.ts', '/index.js'];
 
+/** Called for each import that is followed, before its file is read. `path` is undefined if there is no such file. */
+type ImportListener = (directory: string, specifier: string, path: string | undefined) => void;
+
 export class SourceModules {
   readonly #root: string;
   readonly #readEditorText: EditorTextLookup;
+  readonly #onImport: ImportListener | undefined;
   readonly #aliases: ImportAliases;
+  /** Keyed by absolute path. If a file were loaded under two spellings, its strings would count as different fragments. */
   readonly #filesByPath = new Map<string, SourceModule | SourceFile | undefined>();
   readonly #resolvedPaths = new Map<string, string | undefined>();
 
   /** Paths are relative to `root`. `readEditorText` supplies the contents of files that are open in an editor. */
-  constructor(root: string, readEditorText: EditorTextLookup = () => undefined) {
+  constructor(root: string, readEditorText: EditorTextLookup = () => undefined, onImport?: ImportListener) {
     this.#root = root;
+    this.#onImport = onImport;
     this.#readEditorText = readEditorText;
     this.#aliases = new ImportAliases(root);
   }
@@ -93,27 +99,27 @@ export class SourceModules {
   /** Registers a source file whose text is already known. */
   add(path: string, source: string, language?: string): SourceModule {
     const sourceModule = new SourceModule(new SourceFile(path, source), language);
-    this.#filesByPath.set(path, sourceModule);
+    this.#filesByPath.set(resolve(this.#root, path), sourceModule);
     return sourceModule;
   }
 
   /** Returns a source file that has already been loaded. */
   get(path: string): SourceModule | undefined {
-    const known = this.#filesByPath.get(path);
+    const known = this.#filesByPath.get(resolve(this.#root, path));
     return known instanceof SourceModule ? known : undefined;
   }
 
   /** Resolves an import to a source file, or to a Lua file as plain text. Installed packages are not searched. */
-  resolveImport(from: SourceFile, name: string): SourceModule | SourceFile | undefined {
+  resolveImport(from: Pick<SourceFile, 'path'>, name: string): SourceModule | SourceFile | undefined {
     const path = this.resolveImportPath(dirname(from.path), name);
+    this.#onImport?.(dirname(from.path), name, path);
     return path === undefined ? undefined : this.#loadFile(path);
   }
 
   /** Like `resolveImport`, but doesn't read the file. */
   resolveImportPath(directory: string, name: string): string | undefined {
     if (name.startsWith('.')) return this.#resolvePathCached(join(directory, withoutQuery(name)));
-    // Make the path absolute only if the importing file's path is. Otherwise a file could be loaded under two paths,
-    // and its scripts would be counted twice.
+    // Make the path absolute only if the importing file's path is, because editors know their files by absolute paths.
     return this.expandAlias(directory, name)
       .map((each) => this.#resolvePathCached(isAbsolute(directory) ? resolve(this.#root, each) : each))
       .find(Boolean);
@@ -133,29 +139,32 @@ export class SourceModules {
   #resolvePath(wanted: string): string | undefined {
     // TypeScript files are imported with a .js extension.
     const stem = wanted.replace(/\.([cm]?)js$/, '.$1ts');
-    return [...new Set([stem, wanted])]
-      .flatMap((each) => IMPORT_SUFFIXES.map((extension) => `${each}${extension}`))
-      .find((file) => this.#isFile(file));
+    for (const suffix of IMPORT_SUFFIXES)
+      for (const each of stem === wanted ? [wanted] : [stem, wanted])
+        if (this.#isFile(each + suffix)) return each + suffix;
+    return undefined;
   }
 
   #isFile(path: string): boolean {
-    if (this.#filesByPath.has(path) || this.#readEditorText(path) !== undefined) return true;
-    const stat = () => statSync(resolve(this.#root, path), { throwIfNoEntry: false });
+    const absolute = resolve(this.#root, path);
+    if (this.#filesByPath.has(absolute) || this.#readEditorText(path) !== undefined) return true;
+    const stat = () => statSync(absolute, { throwIfNoEntry: false });
     return /\.\w+$/.test(path) && tryOrUndefined(stat)?.isFile() === true;
   }
 
   #loadFile(path: string): SourceModule | SourceFile | undefined {
-    if (this.#filesByPath.has(path)) return this.#filesByPath.get(path);
+    const absolute = resolve(this.#root, path);
+    if (this.#filesByPath.has(absolute)) return this.#filesByPath.get(absolute);
     let read: SourceModule | SourceFile | undefined;
     try {
-      const source = this.#readEditorText(path) ?? decodeSource(readFileSync(resolve(this.#root, path)));
+      const source = this.#readEditorText(path) ?? decodeSource(readFileSync(absolute));
       read = isJavaScriptFile(path)
         ? new SourceModule(new SourceFile(path, source))
         : new SourceFile(path, source);
     } catch {
       // The file can't be read, so its contents stay unknown.
     }
-    this.#filesByPath.set(path, read);
+    this.#filesByPath.set(absolute, read);
     return read;
   }
 }

@@ -1,0 +1,191 @@
+/** A file that is linted alone gets the diagnostics that it gets in a run over the whole project, however other files reach it. */
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, posix, resolve } from 'node:path';
+import * as fc from 'fast-check';
+import { afterEach, expect, it } from 'vitest';
+import { type LintProjectResult, lintProject } from '../../../../src/lint.ts';
+import { SEED } from '../../../support/seed.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
+
+type Files = Readonly<Record<string, string>>;
+
+const SCRIPT = "return redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2])";
+const [SOURCE, LUA] = ['pkg/take/index.ts', 'lua/rate-take.lua'];
+const PROJECT: Files = {
+  'package.json': '{ "imports": { "#take": "./pkg/take/index.ts" } }',
+  'tsconfig.json': JSON.stringify({
+    compilerOptions: { paths: { '@/*': ['./*'], '~limiter': [`./${SOURCE}`], '~lua': [`./${LUA}`] } },
+  }),
+  [LUA]: SCRIPT,
+  [SOURCE]: `export const TAKE = "${SCRIPT}";`,
+  'src/other.ts': `export const OTHER = "return redis.call('GET', KEYS[1])";`,
+  // A small project is always read in full.
+  ...Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`filler/${i}.ts`, ''])),
+};
+const LINKS: Files = { 'node_modules/workspace': 'pkg/take', linked: '.store' };
+
+/** These calls lack an argument. The second has Lua of its own, so its imports are followed through any file. */
+const RUN = 'redis.eval(TAKE, 1, key, one);';
+const RUN_JOINED = `redis.eval("redis.call('DEL', KEYS[1]) " + TAKE, 1, key, one);`;
+const READ = (path: string) => `const TAKE = fs.readFileSync(${path}, 'utf8');`;
+
+const home = process.cwd();
+afterEach(() => process.chdir(home));
+
+function createProject(files: Files): void {
+  process.chdir(createTemporaryDirectory());
+  for (const [path, text] of Object.entries({ ...PROJECT, '.store/.keep': '', ...files })) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text);
+  }
+  mkdirSync('node_modules');
+  for (const [link, target] of Object.entries(LINKS)) symlinkSync(resolve(target), link, 'junction');
+}
+
+const lint = async (selection: string, target = selection) =>
+  describeFile(await lintProject([selection]), target);
+
+function describeFile({ diagnostics }: LintProjectResult, target: string): readonly string[] {
+  return diagnostics
+    .filter(({ file }) => resolve(file) === resolve(target))
+    .map(({ line, column, rule, message }) => `${line}:${column} ${rule} ${message}`);
+}
+
+const caller = (text: string): Files => ({ 'src/app.ts': text });
+const viaBarrel = (path: string, specifier: string): Files => ({
+  [path]: "export * from '../pkg/take';",
+  ...caller(`import { TAKE } from '${specifier}'; ${RUN_JOINED}`),
+});
+
+it.each<[string, string, Files]>([
+  ['a comment after `from`', SOURCE, caller(`import { TAKE } from /* x */ '@/pkg/take'; ${RUN}`)],
+  ['a line comment', SOURCE, caller(`import { TAKE } from // it's\n'workspace'; ${RUN_JOINED}`)],
+  ['a comment in `import()`', SOURCE, caller(`const { TAKE } = await import(/* x */ '../pkg/take'); ${RUN}`)],
+  ['a comment after `require`', SOURCE, caller(`const { TAKE } = require /**/ ('~limiter'); ${RUN_JOINED}`)],
+  ['an escape', SOURCE, caller(`const { TAKE } = require('../pkg/t\\x61ke'); ${RUN_JOINED}`)],
+  ['a constant', SOURCE, caller(`const path = '../pkg/take'; const { TAKE } = require(path); ${RUN}`)],
+  ['a joined specifier', SOURCE, caller(`const { TAKE } = require('../pkg/' + 'take'); ${RUN_JOINED}`)],
+  [
+    'a function in another file',
+    SOURCE,
+    {
+      'src/load.ts': "export const load = (name) => require('../pkg/' + name);",
+      ...caller(`import { load } from './load'; const { TAKE } = load('take'); ${RUN_JOINED}`),
+    },
+  ],
+  [
+    'an alias, and only has a script from another import',
+    SOURCE,
+    caller(`import { OTHER } from './other.js'; import { TAKE } from '~limiter'; ${RUN}`),
+  ],
+  ['a trailing slash', SOURCE, caller(`import { TAKE } from '../pkg/take/'; ${RUN_JOINED}`)],
+  ['a re-export', SOURCE, viaBarrel('src/all.ts', './all.js')],
+  ['a re-export in a skipped directory', SOURCE, viaBarrel('build/all.ts', '../build/all')],
+  ['a re-export behind a symbolic link', SOURCE, viaBarrel('.store/all.ts', '../linked/all')],
+  ['an alias without the extension', LUA, caller(`import TAKE from '~lua'; ${RUN_JOINED}`)],
+  ['part of its name', LUA, caller(`const kind = 'rate'; ${READ(`\`../lua/\${kind}-take.lua\``)} ${RUN}`)],
+  [
+    'a name in another file',
+    LUA,
+    {
+      'src/names.ts': "export const NAME = 'rate-take';",
+      ...caller(
+        `import { NAME } from './names'; const load = (name) => readFileSync('../lua/' + name + '.lua');
+        redis.eval("redis.call('DEL', KEYS[1]) " + load(NAME), 1, key, one);`,
+      ),
+    },
+  ],
+])('finds a caller that reaches the file through %s', async (_, target, files) => {
+  createProject(files);
+  const expected = await lint('.', target);
+  expect(expected).toEqual([expect.stringContaining('missing-argument')]);
+  expect(await lint(target)).toEqual(expected);
+});
+
+it('treats a header as part of its importer, however its path is spelled', async () => {
+  createProject({
+    'src/header.ts': `export const HEADER = "local value = redis.call('GET', KEYS[1]) if value then ";`,
+    'src/body.ts': "export const BODY = `redis.call('SET', KEYS[2], value) `;",
+    'lib/app.ts': `import { HEADER } from '../src/header'; import { BODY } from '@/src/body';
+      redis.eval(HEADER + BODY + 'end', 2, a, b);`,
+  });
+  expect((await lintProject(['.'])).diagnostics).toEqual([]);
+  for (const path of ['./src/header.ts', resolve('src/header.ts'), './src/body.ts'])
+    expect(await lint(path), path).toEqual([]);
+  process.chdir('src');
+  for (const path of ['header.ts', 'body.ts']) expect(await lint(path), path).toEqual([]);
+});
+
+it("checks a Lua file that doesn't mention Redis if a function is imported from it", async () => {
+  createProject({
+    [LUA]: 'local spare = 1 return 1',
+    ...caller(`import { take as unused } from '../${LUA}';`),
+  });
+  expect(await lint('lua', LUA)).toEqual([expect.stringContaining('unused-local')]);
+});
+
+it('names the same one of several callers', async () => {
+  createProject({
+    [SOURCE]: `${PROJECT[SOURCE]} ${RUN}`,
+    'app.ts': `import { TAKE } from './pkg/take'; ${RUN} // ARGV`,
+  });
+  expect(await lint(SOURCE)).toEqual(await lint('.', SOURCE));
+});
+
+const HOPS = ['src/a.ts', 'src/b/index.js', 'src/c.service.ts', 'pkg/take/d.ts'];
+const SPELLINGS: readonly ((from: string, to: string) => string)[] = [
+  (from, to) => `./${posix.relative(dirname(from), to)}`,
+  (from, to) => `./${posix.relative(dirname(from), to)}`.replace(/\.ts$/, '.js'),
+  (from, to) => `./${posix.relative(dirname(from), to)}`.replace(/(?:\/index)?\.[jt]s$/, ''),
+  (_, to) => `@/${to.replace(/\.[jt]s$/, '')}`,
+  (_, to) => `@/${to}?raw`,
+  (_, to) => (to === LUA ? '~lua' : '~limiter'),
+  () => 'workspace',
+  () => '#take',
+];
+const IMPORTS: readonly ((specifier: string, gap: string) => string)[] = [
+  (path, gap) => `import { TAKE } from${gap}'${path}';`,
+  (path, gap) => `import * as all from${gap}"${path}"; const TAKE = all.TAKE;`,
+  (path, gap) => `export * from${gap}'${path}';`,
+  (path, gap) => `export { TAKE } from${gap}'${path}';`,
+  (path, gap) => `const { TAKE } = require${gap}(${gap}'${path}'${gap});`,
+  (path, gap) => `const { TAKE } = await import(${gap}\`${path}\`);`,
+  (path) => READ(`new URL('${path}', import.meta.url)`),
+];
+const USES = [
+  'export { TAKE };',
+  RUN,
+  RUN_JOINED,
+  `import { OTHER } from '@/src/other'; ${RUN}`,
+  `export const BOTH = "local spare = redis.call('GET', KEYS[2]) " + TAKE;`,
+  `console.log("Running " + TAKE + " like redis.call(KEYS)");`,
+];
+const hop = fc.record({
+  to: fc.constantFrom(SOURCE, SOURCE, LUA, ...HOPS),
+  spell: fc.constantFrom(...SPELLINGS),
+  load: fc.constantFrom(...IMPORTS),
+  gap: fc.constantFrom(' ', '\n', "/* it's */", ' // from\n'),
+  use: fc.constantFrom(...USES),
+});
+
+it('gives each file of a random import graph the diagnostics of a run over the whole project', async () => {
+  let affectedCount = 0;
+  const hops = fc.array(hop, { minLength: HOPS.length, maxLength: HOPS.length });
+  const property = fc.property(hops, async (all) => {
+    const files = all.map(({ to, spell, load, gap, use }, i) => [
+      HOPS[i]!,
+      `${load(spell(HOPS[i]!, to), gap)}\n${use}`,
+    ]);
+    createProject(Object.fromEntries(files));
+    const whole = await lintProject(['.']);
+    for (const target of [SOURCE, LUA, ...HOPS]) {
+      const expected = describeFile(whole, target);
+      expect(await lint(target), `${target} in ${JSON.stringify(files)}`).toEqual(expected);
+      // Messages name callers as their paths were spelled.
+      expect(await lint(resolve(target))).toHaveLength(expected.length);
+      if (expected.length > 0) affectedCount++;
+    }
+  });
+  await fc.assert(property, { seed: Number(SEED), numRuns: 25 });
+  expect(affectedCount).toBeGreaterThan(10);
+});
