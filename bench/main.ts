@@ -17,6 +17,7 @@ const BENCHMARKS = [
   'server',
   'memory',
   'start',
+  'lint',
   'test-suite',
   'sweep',
   'lock/single',
