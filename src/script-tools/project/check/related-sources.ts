@@ -8,13 +8,13 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import {
-  listPathWords,
+  listQuotedPaths,
   mayContainScript,
   mayReadLuaFile,
   toPathWord,
 } from '../embedded/read-source-files.ts';
 import { createScriptFinder } from '../embedded/script-candidate.ts';
-import { SourceModules } from '../embedded/source/source-file.ts';
+import { SourceModule, SourceModules } from '../embedded/source/source-file.ts';
 import { findTypedLuaImports } from '../file/lua-imports.ts';
 import type { EditorTextLookup } from '../file/read-text.ts';
 import { type FollowedImport, SourceCache } from './source-cache.ts';
@@ -36,7 +36,7 @@ export interface RelatedSources {
 
 /** Reading fewer files costs no more than the cache. */
 const MIN_CACHED_FILES = 100;
-/** A summary is one of these characters, followed by the file's `listPathWords`, each between spaces. */
+/** A summary is one of these characters, followed by the words of the file's quoted paths, each between spaces. */
 const [HAS_SCRIPT, READS_LUA, PLAIN] = ['s', 'l', '-'];
 
 /** Returns undefined if every source has to be read, because the project is small or has no node_modules for the cache. */
@@ -54,11 +54,12 @@ export function findRelatedSources(
   const words = new Set(
     [...scriptPaths, ...targets.filter((path) => !path.endsWith('.lua'))].map(toPathWord),
   );
-  const searchedPattern = new RegExp(`^[^${PLAIN}]| (?:${[...words].join('|')}) `);
+  const searchedPattern = new RegExp(`^[^${PLAIN}]| (?:${[...words].join('|')})(?= )`, 'g');
   const tracer = new ImportTracer(project, cache, new Set(targets.map((path) => resolve(path))));
-  const related = paths.filter(
-    (path, i) => searchedPattern.test(summaries[i]!) && tracer.reachesTarget(path),
-  );
+  const related = paths.filter((path, i) => {
+    const reasons = summaries[i]!.match(searchedPattern);
+    return reasons !== null && tracer.reachesTarget(path, reasons);
+  });
   cache.save();
   return { paths: related, scriptPaths };
 }
@@ -66,7 +67,8 @@ export function findRelatedSources(
 function summarize(text: string | undefined): string | undefined {
   if (text === undefined) return undefined;
   if (mayContainScript(text)) return HAS_SCRIPT;
-  return mayReadLuaFile(text) ? READS_LUA : `${PLAIN} ${listPathWords(text).join(' ')} `;
+  if (mayReadLuaFile(text)) return READS_LUA;
+  return `${PLAIN} ${[...new Set(listQuotedPaths(text).map(({ word }) => word))].join(' ')} `;
 }
 
 class ImportTracer {
@@ -85,17 +87,20 @@ class ImportTracer {
     this.#modules = new SourceModules('.', project.readEditorText, (...each) => this.#record(...each));
   }
 
-  /** Whether the file is a target, or evaluating its strings reads one. */
-  reachesTarget(path: string): boolean {
+  /**
+   * Whether the file is a target, or evaluating its strings reads one.
+   * @param reasons the parts of its summary that make it worth searching
+   */
+  reachesTarget(path: string, reasons: readonly string[]): boolean {
     if (this.#targets.has(resolve(path))) return true;
-    const stored = this.#cache.getTrace(path);
-    if (stored?.some((each) => this.#isTarget(each))) return true;
-    if (stored?.every((each) => this.#isCurrent(each))) return false;
-    const trace = this.#trace(resolve(path));
-    if (trace === undefined) return true;
-    if (trace.every(([, , file, version]) => file === undefined || version !== undefined))
-      this.#cache.setTrace(path, trace);
-    return trace.some((each) => this.#isTarget(each));
+    const [stored, reason] = [this.#cache.getTrace(path), reasons.join('')];
+    if (stored?.imports.some((each) => this.#isTarget(each))) return true;
+    if (stored?.reason === reason && stored.imports.every((each) => this.#isCurrent(each))) return false;
+    const imports = this.#trace(resolve(path), reasons);
+    if (imports === undefined) return true;
+    if (imports.every(([, , file, version]) => file === undefined || version !== undefined))
+      this.#cache.setTrace(path, { reason, imports });
+    return imports.some((each) => this.#isTarget(each));
   }
 
   #isTarget([, , path = '']: FollowedImport): boolean {
@@ -105,18 +110,23 @@ class ImportTracer {
   /** Resolves the import again, because a new file, alias or link can redirect it. */
   #isCurrent([directory, specifier, path, version = []]: FollowedImport): boolean {
     const found = this.#modules.resolveImportPath(directory, specifier);
-    return found === undefined
-      ? path === undefined
-      : resolve(found) === path && this.#cache.isUnchanged(path, version);
+    if (found === undefined || path === undefined) return found === path;
+    return (found === path || resolve(found) === path) && this.#cache.isUnchanged(path, version);
   }
 
-  #trace(path: string): readonly FollowedImport[] | undefined {
+  #trace(path: string, reasons: readonly string[]): readonly FollowedImport[] | undefined {
     this.#keepVersion(path);
     const text = this.#project.read(path);
     if (text === undefined) return undefined;
     this.#followed.clear();
+    // Many files share a name such as types.ts, so a word in the summary doesn't prove that a script is imported.
+    const importsScript = ({ path: specifier, word }: { path: string; word: string }): boolean => {
+      const file = reasons.includes(` ${word}`) && this.#modules.resolveImport({ path }, specifier);
+      return file instanceof SourceModule && file.mayHaveScript;
+    };
     // A shared finder would remember values, and so not follow their imports again.
-    createScriptFinder(this.#modules)(this.#modules.add(path, text));
+    if (!reasons[0]!.startsWith(' ') || listQuotedPaths(text).some(importsScript))
+      createScriptFinder(this.#modules)(this.#modules.add(path, text));
     for (const file of findTypedLuaImports(path, text))
       this.#modules.resolveImport({ path }, `./${relative(dirname(path), file)}`);
     return [...this.#followed.values()];

@@ -23,13 +23,19 @@ export type FollowedImport = readonly [
   version?: FileVersion | undefined,
 ];
 
+export interface Trace {
+  /** Why the file was searched for scripts. The trace is only valid for the same reason. */
+  readonly reason: string;
+  readonly imports: readonly FollowedImport[];
+}
+
 /** Columns load several times as fast as an object for each file. */
 interface Columns {
   readonly format: string;
   readonly names: string[];
   readonly versions: number[];
   readonly summaries: string[];
-  readonly traces: (readonly FollowedImport[] | undefined)[];
+  readonly traces: (Trace | undefined)[];
 }
 
 const CACHE_FILE = 'node_modules/.cache/tidelock/lint-sources';
@@ -86,11 +92,11 @@ export class SourceCache {
   }
 
   /** Returns the stored trace of a file that `getSummary` has found unchanged. The caller checks the files in it. */
-  getTrace(path: string): readonly FollowedImport[] | undefined {
+  getTrace(path: string): Trace | undefined {
     return this.#columns.traces[this.#rowByName.get(this.#nameOf(path)) ?? -1];
   }
 
-  setTrace(path: string, trace: readonly FollowedImport[]): void {
+  setTrace(path: string, trace: Trace): void {
     const row = this.#rowByName.get(this.#nameOf(path));
     if (row === undefined) return;
     this.#columns.traces[row] = trace;

@@ -91,19 +91,16 @@ function toImportName(path: string): string {
   return name === 'index' ? basename(dirname(resolve(path))) : name;
 }
 
-/** Returns a word that `listPathWords` finds in every source in which `buildImportPattern` finds this file's name. */
+/** Returns the word that `listQuotedPaths` gives every specifier in which `buildImportPattern` finds this file's name. */
 export function toPathWord(path: string): string {
-  return /^[\w-]*/.exec(toImportName(path))?.[0] ?? '';
+  return firstWordOf(toImportName(path));
 }
 
-/** Returns the first word of the name at the end of each quoted path: `user` for `'../user.service/index.js'`. */
-export function listPathWords(source: string): readonly string[] {
-  const paths = source.match(/(?<=['"])[.@~#][^'"\n]{0,500}(?=['"])/g) ?? [];
-  const words = paths
+/** Returns each quoted path with the first word of the name at its end: `user` for `'../user.service/index.js'`. */
+export function listQuotedPaths(source: string): readonly { readonly path: string; readonly word: string }[] {
+  return (source.match(/(?<=['"])[.@~#][^'"\n]{0,500}(?=['"])/g) ?? [])
     .filter((path) => path.includes('/'))
-    .map((path) => {
-      const segments = path.split('/');
-      return /^[\w-]*/.exec(segments.at(/\/index(?:\.\w+)?$/.test(path) ? -2 : -1) ?? '')?.[0] ?? '';
-    });
-  return [...new Set(words)];
+    .map((path) => ({ path, word: firstWordOf(basename(path.replace(/\/index(?:\.\w+)?$/, ''))) }));
 }
+
+const firstWordOf = (name: string): string => /^[\w-]*/.exec(name)?.[0] ?? '';

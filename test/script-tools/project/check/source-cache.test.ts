@@ -191,6 +191,17 @@ it('notices that the file which used to supply an export is gone', async () => {
   expect(await lint(SOURCE)).toMatchObject(MISSING);
 });
 
+it("notices that a file's other import has gained a script, so that it is searched too", async () => {
+  const { write } = createProject({
+    'src/a.ts': `import './c/d'; import './b'; ${callImport('~x')}`,
+    'src/d.ts': '// ARGV',
+    'tsconfig.json': `{ "compilerOptions": { "paths": { "~x": ["./${SOURCE}"] } } }`,
+  });
+  expect(await lint(SOURCE)).toEqual([]);
+  write('src/b.ts', '// ARGV');
+  expect(await lint(SOURCE)).toMatchObject(MISSING);
+});
+
 it('finds both of two callers that share a re-export', async () => {
   const joined = callJoined('./b');
   createProject({
