@@ -223,8 +223,18 @@ function describeVerdict(verdict: Verdict): string {
   return cause === '' || said.includes(cause) ? said : `${said}: ${cause}`;
 }
 
-/** Rethrows the error, unless it only means that someone else holds the lock. */
+/**
+ * Thrown instead of a LockUnavailable inside the calls that skip a taken lock, such as `tryAcquire`. Users never see it.
+ * Building an error for each refusal, even without a stack trace, took a fifth of the client's time.
+ */
+export const LOCK_TAKEN = Object.freeze(new Error('the lock is taken'));
+
+/** Whether the error only means that someone else holds the lock. */
+export function isContentionError(error: unknown): boolean {
+  return error === LOCK_TAKEN || (error instanceof LockUnavailable && error.isContention);
+}
+
 export function ignoreContention(error: unknown): undefined {
-  if (error instanceof LockUnavailable && error.isContention) return undefined;
+  if (isContentionError(error)) return undefined;
   throw error;
 }

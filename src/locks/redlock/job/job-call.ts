@@ -4,7 +4,7 @@
  */
 import { isError, tryOrUndefined } from '../../../base/error.ts';
 import { withLockScope } from '../call/callback.ts';
-import { LockLost, LockUnavailable } from '../error.ts';
+import { isContentionError, LockLost, LockUnavailable } from '../error.ts';
 import { isUnsupported, pauseLeftMs } from '../failure/advice.ts';
 import { type LockOptions, MAX_DURATION_MS } from '../option.ts';
 import { sleep } from '../scheduling/sleep.ts';
@@ -109,8 +109,7 @@ export class JobCall<T> {
         if (isLost) return this.#afterSkip(state);
         throw error;
       default:
-        if (error instanceof LockUnavailable && error.isContention && state.kind === 'waiting')
-          return this.#afterSkip(state);
+        if (isContentionError(error) && state.kind === 'waiting') return this.#afterSkip(state);
         // The schedule may have been advanced, and without retries another turn would then be skipped silently.
         if (state.kind === 'claiming' && this.#job.retries === 0) throw error;
         return this.#afterOutage(error, turns);

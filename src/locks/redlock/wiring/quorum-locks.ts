@@ -120,12 +120,20 @@ export class QuorumLocks {
     resources: string | readonly string[],
     options: LockOptions = {},
   ): Promise<Lock | undefined> {
-    return this.acquireUnlessHeld(resources, options).catch(ignoreContention);
+    return this.acquireUnlessHeld(resources, options, true).catch(ignoreContention);
   }
 
-  /** Never waits for a holder, but waits out a precaution (wait/precaution.ts). @throws LockUnavailable */
-  acquireUnlessHeld(resources: string | readonly string[], options: LockOptions): Promise<Lock> {
-    const request = { ...parseRequest(this.context, resources, { ...options, waitMs: 0 }), isTry: true };
+  /**
+   * Never waits for a holder, but waits out a precaution (wait/precaution.ts).
+   * @param isTry see `CallerParams`
+   * @throws LockUnavailable
+   */
+  acquireUnlessHeld(
+    resources: string | readonly string[],
+    options: LockOptions,
+    isTry = false,
+  ): Promise<Lock> {
+    const request = { ...parseRequest(this.context, resources, { ...options, waitMs: 0 }), isTry };
     return waitOutPrecautions(
       this.context,
       () => this.acquireValidated(request),
