@@ -82,21 +82,20 @@ export class Turn<T> {
 
   async #attempt(lock: Lock, attempt: Attempt, indexed: Promise<void>): Promise<Outcome<T>> {
     const { locks, name, periodMs, retries, callback, runningJobs } = this.#job;
-    const { held, signal } = lock;
+    const { held } = lock;
     const runKey = this.#formatRunKey(attempt.run);
     const stopWatching = warnIfOverdue(locks.context.settings.world, name, periodMs);
-    // Reading `isHeld` or `signal.aborted` after a blocked event loop would give up a long lock that Redis still has.
-    let isAborted = false;
-    signal.addEventListener('abort', () => (isAborted = true));
+    const notifier = held.upkeep.watch();
     this.state = { kind: 'attempted', attempt };
     runningJobs.add(runKey);
     try {
       ensureUsable(lock);
       const value = await callback(lock);
       // A job that watches its signal returns early, for example in a shutdown. That isn't a success.
-      if (held.state === 'transferred' || (held.checkHeld() && !isAborted))
+      // Reading `isHeld` or `signal.aborted` after a blocked event loop would give up a long lock that Redis still has.
+      if (held.state === 'transferred' || (held.checkHeld() && !notifier.wasAborted))
         this.state = { kind: 'succeeded', value };
-      else if (retries > 0) signal.throwIfAborted();
+      else if (retries > 0) lock.signal.throwIfAborted();
       return { ran: true, value };
     } finally {
       runningJobs.delete(runKey);
@@ -129,5 +128,5 @@ export class Turn<T> {
 /** @throws LockLost if the lock is lost, or `close()` has asked its holder to stop */
 function ensureUsable(lock: Lock): void {
   lock.ensureValid();
-  lock.signal.throwIfAborted();
+  if (lock.held.upkeep.watch().wasAborted) lock.signal.throwIfAborted();
 }

@@ -185,6 +185,36 @@ describe.each(quickOrSlow([1], [1, 3]))('on %i servers', (count) => {
     expect(await call(next, unfinished, job)).toEqual(SKIPPED);
   });
 
+  it('a job that never reads its signal has also failed if it was asked to stop', async () => {
+    const { pod, call, settle, pause } = jobFixture(count);
+    const closing = pod();
+    const own = call(closing, RETRIED, () => pause(1_500));
+    await flushPending();
+    await settle(closing.close({ drainMs: 1_000 }));
+    expect([await settle(own), await pod().lastRun('bill')]).toMatchObject([
+      { name: 'LockLost' },
+      { outcome: 'failed' },
+    ]);
+  });
+
+  it('a job that never reads its signal has failed if its long lock went unconfirmed meanwhile', async () => {
+    const { cutPod, call, settle, pause, trueClock } = jobFixture(count);
+    let isCut = false;
+    const own = call(
+      cutPod(() => isCut),
+      { ...HOUR, ttlMs: 60_000 },
+      () => pause(20_000),
+    );
+    await advanceTime(trueClock, 100, 50);
+    isCut = true;
+    await advanceTime(trueClock, 14_000, 500);
+    isCut = false;
+    expect(await settle(own)).toMatchObject({
+      name: 'LockLost',
+      message: expect.stringContaining('may be lost'),
+    });
+  });
+
   it.each([
     ['in the queue', hang],
     ['in a pause', fail],
