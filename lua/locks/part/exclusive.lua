@@ -22,6 +22,10 @@ end
 -- `token` if that is larger; and the token with which the value already holds each lock, by key index. MGET returns false
 -- for a key of another type, so a key that seems to be missing is read again.
 local function objection(record, first, last, value, token, replaced)
+  -- Free resources usually have no keys at all. For several of them, one EXISTS then saves three commands for each.
+  if last > first + 2 and redis.call('EXISTS', unpack(KEYS, first, last)) == 0 then
+    return nil, math.max(token, counters.value(record, false)), {}
+  end
   local held_ms, readers_ms, own, writer, reader = nil, 0, {}, nil, nil
   for i = first, last, 3 do
     local lock, counter, tombstone = KEYS[i], KEYS[i + 1], KEYS[i + 2]
