@@ -250,6 +250,7 @@ export function start(
   const limits = limit && {
     limits: {
       sampledPermits: limit,
+      busyFreeShare: 1,
       rounds: limit,
       idlePollers: limit,
       confirmations: limit,

@@ -62,9 +62,13 @@ export class LockCalls {
     return new Promise((resolve) => this.#admit(request, resolve));
   }
 
-  /** For the race explorer, which stops callers halfway. They would keep their places in the queue forever. */
+  /**
+   * For the race explorer, which stops callers halfway. They would keep their places in the queue forever, and their hints would
+   * change the requests of the next schedule.
+   */
   resetLocalQueue(): void {
     this.#services.localQueue = new LocalQueue();
+    this.#lockKinds.permitHints.clear();
   }
 
   /** Starts the call. In a burst, it first waits for the rounds that are ahead of it. */

@@ -7,7 +7,7 @@ import { FairKind } from '../kind/fair.ts';
 import type { LockKind } from '../kind/lock-kind.ts';
 import { MultiResourceKind } from '../kind/multi-resource.ts';
 import { ReaderAllowance, ReadLockKind } from '../kind/read-lock.ts';
-import { Permits } from '../kind/semaphore/permits.ts';
+import { type PermitHints, Permits } from '../kind/semaphore/permits.ts';
 import { SemaphoreKind } from '../kind/semaphore/semaphore.ts';
 import { SharedStates } from '../kind/shared-state.ts';
 import { keysOf, permitKeysOf, type ResourceKeys } from '../message/key.ts';
@@ -60,7 +60,8 @@ export function isPlainMutex({ options, keys }: LockRequest): boolean {
 
 /** Creates the LockKind of each call, and owns the state that concurrent calls share. */
 export class LockKinds {
-  readonly #permits = new SharedStates((caller) => new Permits(caller));
+  readonly permitHints: PermitHints = new Map();
+  readonly #permits = new SharedStates((caller) => new Permits(caller, this.permitHints));
   readonly #readerAllowances = new SharedStates(() => new ReaderAllowance());
 
   /** @param turn the turn that the fast path has taken, which only a plain mutex can have */

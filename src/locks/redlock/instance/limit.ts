@@ -12,6 +12,8 @@ export const DEFAULT_LIMITS = {
   probedRecords: 64,
   /** A caller first looks at this many permits of a large semaphore. If a tenth is free, 99% of such samples contain one. */
   sampledPermits: 48,
+  /** A semaphore is *busy* if at most this share of its permits is free. Below a half, a sample is cheaper than a guess. */
+  busyFreeShare: 0.25,
 };
 
 export type Limits = Readonly<typeof DEFAULT_LIMITS>;
