@@ -45,14 +45,3 @@ export function enableCrossCopyInstanceof(errorClass: ErrorClass, name: string):
     },
   });
 }
-
-/** Limits the frames of the errors that `create` constructs, unless `Error` is frozen. */
-export function withStackTraceLimit<Result>(limit: number, create: () => Result): Result {
-  const { stackTraceLimit } = Error;
-  Reflect.set(Error, 'stackTraceLimit', limit);
-  try {
-    return create();
-  } finally {
-    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
-  }
-}
