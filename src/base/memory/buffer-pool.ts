@@ -1,24 +1,27 @@
 /**
  * BufferPool: recycles the large buffers that requests and replies only need for a moment. V8 marks the whole heap after
  * about every 64 MB of new buffers, so without the pool, a large value would cost more the more keys are stored beside it.
- *
- * Spare buffers are held weakly, so a full garbage collection frees them.
  */
 
 /** Smaller buffers aren't worth pooling, and larger ones would waste too much when rounded up to a power of two. */
 export const MIN_POOLED_BYTES = 2 ** 14;
 const MAX_POOLED_BYTES = 2 ** 24;
+/** The limit for the spare buffers of each size. */
+const MAX_SPARE_BYTES = 2 ** 26;
 
 export class BufferPool {
-  /** The spare memory, by its size. */
-  readonly #spares = new Map<number, WeakRef<ArrayBufferLike>[]>();
+  /**
+   * The spare memory, by its size. It is held weakly, so that an idle process frees it. A WeakRef for each buffer would
+   * keep that buffer alive until the current job ends, even if a borrower has dropped it.
+   */
+  #spares: WeakRef<Map<number, ArrayBufferLike[]>> | undefined;
   readonly #borrowed = new WeakSet<ArrayBufferLike>();
 
   /** Returns a buffer that may contain old data. You can keep it instead of recycling it. */
   take(size: number): Buffer {
     if (size < MIN_POOLED_BYTES || size > MAX_POOLED_BYTES) return Buffer.allocUnsafeSlow(size);
     const capacity = 1 << (32 - Math.clz32(size - 1));
-    const memory = this.#takeSpare(capacity) ?? Buffer.allocUnsafeSlow(capacity).buffer;
+    const memory = this.#spares?.deref()?.get(capacity)?.pop() ?? Buffer.allocUnsafeSlow(capacity).buffer;
     this.#borrowed.add(memory);
     return Buffer.from(memory, 0, size);
   }
@@ -29,9 +32,11 @@ export class BufferPool {
    */
   recycle(view: Uint8Array): void {
     if (view.length < MIN_POOLED_BYTES || !this.#borrowed.delete(view.buffer)) return;
-    const spares = this.#spares.get(view.buffer.byteLength) ?? [];
-    spares.push(new WeakRef(view.buffer));
-    this.#spares.set(view.buffer.byteLength, spares);
+    const { buffer } = view;
+    const spares = this.#spares?.deref() ?? new Map<number, ArrayBufferLike[]>();
+    const sameSize = spares.get(buffer.byteLength) ?? [];
+    if (sameSize.length * buffer.byteLength < MAX_SPARE_BYTES) sameSize.push(buffer);
+    this.#spares = new WeakRef(spares.set(buffer.byteLength, sameSize));
   }
 
   /** Moves the first `length` bytes of a buffer to one of the given size, and recycles the old one. */
@@ -40,15 +45,6 @@ export class BufferPool {
     grown.set(buffer.subarray(0, length));
     this.recycle(buffer);
     return grown;
-  }
-
-  #takeSpare(capacity: number): ArrayBufferLike | undefined {
-    const spares = this.#spares.get(capacity) ?? [];
-    while (spares.length > 0) {
-      const memory = spares.pop()?.deref();
-      if (memory !== undefined) return memory;
-    }
-    return undefined;
   }
 }
 

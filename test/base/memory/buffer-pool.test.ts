@@ -41,6 +41,28 @@ describe('BufferPool', () => {
     );
   });
 
+  it('keeps no buffer alive that a borrower has dropped, even before the current job ends', () => {
+    const pool = new BufferPool();
+    const before = process.memoryUsage().arrayBuffers;
+    for (let round = 0; round < 300; round++) {
+      pool.recycle(pool.take(2 ** 20));
+      pool.take(2 ** 20);
+    }
+    // The second collection waits until the first has released its buffers.
+    collectGarbage();
+    collectGarbage();
+    expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(100 * 2 ** 20);
+  });
+
+  it('keeps at most 64 MiB of spare buffers of one size', () => {
+    const pool = new BufferPool();
+    const takeMany = () => Array.from({ length: 10 }, () => pool.take(2 ** 24));
+    const burst = takeMany();
+    for (const buffer of burst) pool.recycle(buffer);
+    const reused = takeMany().filter(({ buffer }) => burst.some((each) => each.buffer === buffer));
+    expect(reused.length).toBe(4);
+  });
+
   it('lets the garbage collector free its spare buffers', async () => {
     const pool = new BufferPool();
     const spare = new WeakRef(pool.take(LARGE).buffer);
