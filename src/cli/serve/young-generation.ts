@@ -6,8 +6,9 @@
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
-/** A semi-space stops growing once it has both this capacity and this fraction of the old generation's size. */
+/** The limit for one semi-space while there is little data. V8 doubles it past this, to about 4 MiB. */
 const MIN_LIMIT_BYTES = 3.5 * 2 ** 20;
+/** With more data, the limit is this fraction of the old generation. */
 const OLD_GENERATION_FRACTION = 1 / 32;
 
 /** The size is checked after each garbage collection, because that is when V8 grows it, or shrinks it in an idle process. */
@@ -21,6 +22,8 @@ export function limitYoungGeneration(): void {
     };
     const limit = Math.max(MIN_LIMIT_BYTES, capacityOf('old_space') * OLD_GENERATION_FRACTION);
     const wanted = capacityOf('new_space') < limit ? 2 : 1;
-    if (wanted !== growthFactor) setFlagsFromString(`--semi-space-growth-factor=${(growthFactor = wanted)}`);
+    if (wanted === growthFactor) return;
+    growthFactor = wanted;
+    setFlagsFromString(`--semi-space-growth-factor=${growthFactor}`);
   }).observe({ entryTypes: ['gc'] });
 }

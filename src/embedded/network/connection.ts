@@ -55,7 +55,7 @@ export const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 export interface Transport {
   /** Calls the connection's `flush`, either immediately or at the end of this event loop turn. */
   flushAtTurnEnd(connection: { flush(): void }): void;
-  /** Sends bytes. The buffer may be used again once `pendingBytes` is 0. */
+  /** Sends bytes. The buffer may be used again once `pendingBytes` is 0, or `written` has been called. */
   write(bytes: Buffer, written?: () => void): void;
   /** Replaces `write` for a transport that takes ownership of the buffer. The connection never reuses that buffer. */
   writeWithoutCopy?(bytes: Buffer): void;
@@ -481,13 +481,18 @@ export class Connection implements Peer {
   #writeReplies(): void {
     const transport = this.#transport;
     const writer = this.#writer;
-    let detached: Buffer | undefined;
+    /** Set if the transport still needs the buffer after `write`, so that the writer has to give it up. */
+    let lent: Buffer | undefined;
     if (transport.writeWithoutCopy !== undefined) transport.writeWithoutCopy(writer.copy());
+    // A callback would keep small writes from being merged.
     else if (writer.length < MIN_POOLED_BYTES) transport.write(writer.view());
-    // The socket of a closed connection may not have finished with the buffer.
-    else transport.write(writer.view(), () => detached && !this.#closed && bufferPool.recycle(detached));
+    else
+      transport.write(writer.view(), () => {
+        // A closed connection calls back at once, when its socket may not have finished with the buffer.
+        if (lent !== undefined && !this.#closed) bufferPool.recycle(lent);
+      });
     if (transport.pendingBytes === 0) writer.reset();
-    else detached = writer.take();
+    else lent = writer.take();
   }
 
   /** Closes the connection when its client leaves more output unread than `client-output-buffer-limit` allows. */

@@ -66,6 +66,7 @@ export class ZSetValue implements ObjectValue {
     members: readonly ByteString[],
     isListpack: boolean,
   ): ZSetValue | undefined {
+    // A `Set` would be slower, because it adds each member to V8's string table.
     if (isListpack)
       return KeySet.fromDistinct(members) === undefined
         ? undefined
