@@ -8,6 +8,7 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, type Stats, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
+import { crc32 } from 'node:zlib';
 import { tryOrUndefined } from '../../../base/error.ts';
 import { VERSION } from '../../../base/package-version.ts';
 import type { EditorTextLookup } from '../file/read-text.ts';
@@ -40,6 +41,7 @@ interface Columns {
 
 const CACHE_FILE = 'node_modules/.cache/tidelock/lint-sources';
 const VERSION_LENGTH = 4;
+const CHECKSUM_BYTES = 4;
 /** Rewriting the cache costs as much as reading this many files. */
 const MIN_NEW_SUMMARIES = 25;
 
@@ -52,7 +54,8 @@ export class SourceCache {
   readonly #rowByName = new Map<string, number>();
   /** The rows of the files that still exist. */
   readonly #usedRows: number[] = [];
-  #changeCount = 0;
+  #newSummaryCount = 0;
+  #hasNewTrace = false;
   /** Tells the file system's time before this run read its first file. It is null if the cache can't be written. */
   #start: Stats | null | undefined;
 
@@ -63,7 +66,7 @@ export class SourceCache {
     this.#readEditorText = readEditorText;
     // Another release may follow other imports.
     const format = `${VERSION} ${resolve(root)}`;
-    const stored: Columns | undefined = tryOrUndefined(() => deserialize(readFileSync(this.#file)));
+    const stored = tryOrUndefined(() => decodeColumns(readFileSync(this.#file)));
     this.#columns =
       stored?.format === format ? stored : { format, names: [], versions: [], summaries: [], traces: [] };
     this.#columns.names.forEach((name, row) => void this.#rowByName.set(name, row));
@@ -87,7 +90,7 @@ export class SourceCache {
     names.push(name);
     versions.push(...version);
     summaries.push(summary);
-    this.#changeCount++;
+    this.#newSummaryCount++;
     return summary;
   }
 
@@ -100,7 +103,7 @@ export class SourceCache {
     const row = this.#rowByName.get(this.#nameOf(path));
     if (row === undefined) return;
     this.#columns.traces[row] = trace;
-    this.#changeCount += MIN_NEW_SUMMARIES;
+    this.#hasNewTrace = true;
   }
 
   isUnchanged(path: string, version: FileVersion, at = 0): boolean {
@@ -125,7 +128,7 @@ export class SourceCache {
   }
 
   save(): void {
-    if (this.#changeCount < MIN_NEW_SUMMARIES) return;
+    if (!this.#hasNewTrace && this.#newSummaryCount < MIN_NEW_SUMMARIES) return;
     const { format, names, versions, summaries, traces } = this.#columns;
     const rows = this.#usedRows;
     const columns: Columns = {
@@ -135,7 +138,7 @@ export class SourceCache {
       summaries: rows.map((row) => summaries[row]!),
       traces: rows.map((row) => traces[row]),
     };
-    this.#writeTemporary(serialize(columns), (path) => renameSync(path, this.#file));
+    this.#writeTemporary(encodeColumns(columns), (path) => renameSync(path, this.#file));
   }
 
   #writeTemporary<Result>(content: string | Buffer, use: (path: string) => Result): Result | undefined {
@@ -160,4 +163,17 @@ export class SourceCache {
   #nameOf(path: string): string {
     return path.startsWith(this.#prefix) ? path.slice(this.#prefix.length) : path;
   }
+}
+
+function encodeColumns(columns: Columns): Buffer {
+  const content = serialize(columns);
+  const checksum = Buffer.alloc(CHECKSUM_BYTES);
+  checksum.writeUInt32LE(crc32(content));
+  return Buffer.concat([checksum, content]);
+}
+
+/** Returns undefined for a damaged file, which could otherwise hide a diagnostic. */
+function decodeColumns(file: Buffer): Columns | undefined {
+  const content = file.subarray(CHECKSUM_BYTES);
+  return file.readUInt32LE() === crc32(content) ? deserialize(content) : undefined;
 }

@@ -71,5 +71,5 @@ export function listScriptFiles(prefix: string): readonly string[] {
 function toNamePattern(globs: readonly string[]): RegExp {
   const syntax: Readonly<Record<string, string>> = { '{': '(?:', ',': '|', '}': ')', '.': '\\.', '*': '.*' };
   const names = globs.map((glob) => glob.split('/')[1]!.replace(/[{,}.*]/g, (mark) => syntax[mark]!));
-  return new RegExp(`^(?:${names.join('|')})$`);
+  return new RegExp(`^(?:${names.join('|')})$`, 's');
 }

@@ -126,6 +126,18 @@ it('gives a file the diagnostics that it gets when every file is read, under edi
   expect(seen.size).toBeGreaterThan(4);
 });
 
+it.each([
+  ['a column', 'names', 'namer'],
+  ["a caller's summary", ' take ', ' tame '],
+])('ignores a cache in which %s is damaged (%s)', async (_, intact, damaged) => {
+  const { at } = createProject({ 'src/a.ts': callImport('./take') });
+  await lint(SOURCE);
+  const cache = fs.readFileSync(at(CACHE), 'latin1');
+  expect(cache).toContain(intact);
+  fs.writeFileSync(at(CACHE), cache.replaceAll(intact, damaged), 'latin1');
+  expect(await lint(SOURCE)).toMatchObject(MISSING);
+});
+
 /** The edit of `path` to `text` makes src/a.ts call the script. */
 const EDITS = [
   { subject: 'a caller', files: {}, path: 'src/a.ts', text: callImport('./take') },

@@ -9,7 +9,7 @@ import {
   listScriptFiles,
   OTHER_LANGUAGE_FILES,
 } from '../../../../src/script-tools/project/file/find-files.ts';
-import { canCreateLinks } from '../../../support/platform.ts';
+import { canCreateLinks, IS_WINDOWS } from '../../../support/platform.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const root = createTemporaryDirectory();
@@ -77,6 +77,7 @@ it("lists the linter's files as the globs do, but not everything in a directory 
     '.a.js',
     'a.json',
     'out',
+    ...(IS_WINDOWS ? [] : ['a\nb.lua']),
   ];
   for (const path of [
     ...directories.flatMap((each) => names.map((name) => each + name)),
