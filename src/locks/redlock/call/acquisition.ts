@@ -91,7 +91,7 @@ async function runRound(caller: Caller, kind: LockKind): Promise<RoundRunner> {
   const { context, cancellation, resources } = caller;
   const { minValidityMs, label } = caller.options;
   cancellation.throwIfCancelled();
-  const maxReplyWaitMs = caller.remainingReplyWaitMs();
+  const maxReplyWaitMs = caller.remainingReplyWaitMs(caller.unansweredSinceMs);
   const value = context.values.next(label);
   const runner = kind.createRound(value, { minValidityMs, cancellation, maxReplyWaitMs });
   const describe = () => ({ outcome: runner.round.phase, attempt: caller.attempts + 1, token: runner.token });

@@ -10,10 +10,8 @@
 
 import { isQuorum, type Quorum } from '../core/quorum.ts';
 import { keysOf, type ResourceKeys } from '../message/key.ts';
-import type { NewValue } from '../message/lock-value.ts';
 import { type Place, type QueueAction, queueRequest } from '../script/queue.ts';
 import { runQuery, toVerdicts } from '../voting/ask-quorum.ts';
-import type { RoundRunner, RoundTerms } from '../voting/round-runner.ts';
 import type { Caller } from '../wait/caller.ts';
 import { NO_TURN } from '../wait/local-queue.ts';
 import { ExclusiveKind } from './exclusive.ts';
@@ -51,8 +49,6 @@ export class FairKind extends ExclusiveKind {
   #queueTicket = 0;
   #firstInQueueSinceMs: number | undefined;
   #roundTripMs = 0;
-  /** When the request for the caller's place was sent, if no quorum has answered it. The next round shares its deadline. */
-  #unansweredSinceMs: number | undefined;
 
   constructor(caller: Caller) {
     const keys = caller.keys.map((each) => queueKeysOf(caller.context.settings.prefix, each));
@@ -74,12 +70,6 @@ export class FairKind extends ExclusiveKind {
     const isSplit = caller.splitVotes.hasRechecksLeft && caller.options.waitMs === 0;
     caller.splitVotes.record(isSplit, this.#roundTripMs, false);
     return false;
-  }
-
-  override createRound(value: NewValue, terms: RoundTerms): RoundRunner {
-    const maxReplyWaitMs = this.caller.remainingReplyWaitMs(this.#unansweredSinceMs);
-    this.#unansweredSinceMs = undefined;
-    return super.createRound(value, { ...terms, maxReplyWaitMs });
   }
 
   /** A caller that has waited in the queue hasn't requested the lock, and so hasn't heard of its holder. */
@@ -143,7 +133,7 @@ export class FairKind extends ExclusiveKind {
    */
   async #enqueue(): Promise<readonly Place[]> {
     const { caller, context } = this;
-    const sinceMs = this.#unansweredSinceMs ?? context.settings.world.monotonicMs();
+    const sinceMs = caller.unansweredSinceMs ?? context.settings.world.monotonicMs();
     const { answers, failures } = await runQuery(context, {
       request: this.#createQueueRequest('stay'),
       ttlMs: caller.options.ttlMs,
@@ -152,8 +142,8 @@ export class FairKind extends ExclusiveKind {
       select: (reply) => (reply.kind === 'place' ? reply : undefined),
       isEnough: (positions) => isTurnDecided(positions, context.quorum),
     });
-    this.#unansweredSinceMs = isQuorum(context.quorum, answers.length) ? undefined : sinceMs;
-    if (this.#unansweredSinceMs === undefined || caller.timeUntilDeadlineMs(sinceMs) > 0) return answers;
+    caller.unansweredSinceMs = isQuorum(context.quorum, answers.length) ? undefined : sinceMs;
+    if (caller.unansweredSinceMs === undefined || caller.timeUntilDeadlineMs(sinceMs) > 0) return answers;
     caller.cancellation.throwIfCancelled();
     caller.attempts++;
     throw caller.createError({ holder: undefined, outage: toVerdicts(context, failures) });

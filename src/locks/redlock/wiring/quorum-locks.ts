@@ -125,7 +125,7 @@ export class QuorumLocks {
 
   /**
    * Never waits for a holder, but waits out a precaution (wait/precaution.ts).
-   * @param isTry see `CallerParams`
+   * @param isTry whether to reject with `LOCK_TAKEN` if someone else holds the lock
    * @throws LockUnavailable
    */
   acquireUnlessHeld(

@@ -59,15 +59,22 @@ describe.each([1, 3])('on %i servers', (servers) => {
     expect(await call()).toMatchObject({ scans: 1 });
   });
 
-  it('servers that freeze before the scan are still reported when waitMs has passed', async () => {
-    const { trueClock, nodes, locks } = await busySemaphore(servers, 1);
-    for (const node of nodes) node.linkBehaviour = () => ({ fault: 'request-lost' });
-    const call = locks.acquire('api', { ...PERMITS, waitMs: 1_500 });
-    const { value, tookMs } = await advanceUntilSettled(trueClock, call, 50);
-    expect(value).toMatchObject({
-      isContention: false,
-      message: expect.stringContaining('no answer within'),
-    });
-    expect(tookMs).toBeLessThanOrEqual(1_600);
-  });
+  it.each([
+    [1_500, 1_500],
+    [50, 1_000],
+    [0, 10_000],
+  ])(
+    'with waitMs: %i, servers that freeze before the scan are reported after %i ms',
+    async (waitMs, expectedMs) => {
+      const { trueClock, nodes, locks } = await busySemaphore(servers, 1);
+      for (const node of nodes) node.linkBehaviour = () => ({ fault: 'request-lost' });
+      const call = locks.acquire('api', { ...PERMITS, waitMs });
+      const { value, tookMs } = await advanceUntilSettled(trueClock, call, 50);
+      expect(value).toMatchObject({
+        isContention: false,
+        message: expect.stringContaining('no answer within'),
+      });
+      expect(tookMs).toBeLessThanOrEqual(expectedMs + 100);
+    },
+  );
 });
