@@ -11,3 +11,4 @@ export { RaceFound } from './test-tools/race/report/race-found.ts';
 export type { NoVerdictCause, UncheckedPart } from './test-tools/race/runtime/gap.ts';
 export type { Fault } from './test-tools/race/schedule/move.ts';
 export type { StepTargets } from './test-tools/race/step/instrument.ts';
+export type { InitialData, InitialValue } from './test-tools/testing/initial-data.ts';

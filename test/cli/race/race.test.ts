@@ -73,6 +73,7 @@ it.each([
   ['export const setUp = () => {};', '"setUp" would be ignored. Rename it to "setup"'],
   ["export const fault = ['crash'];", '"fault" would be ignored. Rename it to "faults"'],
   ['export const seconds = 5;', '"seconds" would be ignored. Pass --seconds instead'],
+  ['export const beforeAll = () => {};', '"beforeAll" would be ignored. Rename it to "data"'],
   ['export default { data: {} };', '"data" would be ignored. Export it in the same way as "clients"'],
   ['export default { always() {} };', '"always" would be ignored. Export it in the same way as "clients"'],
 ])('refuses %s', async (line, problem) => {

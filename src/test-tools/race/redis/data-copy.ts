@@ -1,7 +1,7 @@
 /**
  * A copy of the server's data, which many schedules start from. Cloning every collection each time would make a schedule pay for
  * keys that it never uses. So the server borrows the values of a second copy, and only those that a command has named are cloned again.
- * This relies on the explorer's engine having no timers, which would delete the expired fields of other hashes.
+ * So are all hashes whose fields have a TTL, because a command such as `SORT` deletes expired fields without naming their key.
  *
  * The index of keys is copied as a whole, which takes a few nanoseconds per key and keeps the order of `SCAN` and `RANDOMKEY`.
  */
@@ -33,14 +33,14 @@ export class DataCopy {
     server.copyDataFrom(this.#lender, { sharesValues: true });
   }
 
-  /** Reads count too, because some change a value: `HGET` deletes expired fields. */
+  /** Reads count too, because some change a value: `PFCOUNT` caches its result. */
   recordCommand(command: Command, argv: readonly ByteString[]): void {
     for (const at of keyPositions(command.keys ?? [], argv) ?? []) this.#usedKeys.add(argv[at]!);
   }
 
   #repair(original: Database): void {
     const lender = this.#lender.keyspace.databases[original.index]!;
-    for (const key of this.#usedKeys) {
+    for (const key of [...this.#usedKeys, ...this.original.fieldExpiry.candidateKeysIn(original)]) {
       const value = original.peekIgnoringExpiry(key)?.value;
       if (typeof value !== 'object') continue;
       lender.put(key, cloneValue(value));

@@ -1,4 +1,4 @@
-/** The embedded Redis on which schedules run. Its data is reset before each one, and records which keys each step touches. */
+/** The embedded Redis on which schedules run. It resets its data before each one, and records which keys each step touches. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { SERVERS_KEY } from '../../../base/clock/test-servers.ts';
 import { realSetImmediate } from '../../../base/event-loop.ts';

@@ -30,10 +30,39 @@ it('calls a function once, and `setup` before every schedule', async () => {
   expect([data.mock.calls.length, setup.mock.calls.length]).toEqual([1, tried]);
 });
 
-it("doesn't let a sleep in `data` move the clock of the first schedule", async () => {
-  const startTimes = new Set<number>();
-  await explore({ data: () => sleep(500), setup: () => startTimes.add(Date.now()), clients });
-  expect(startTimes.size).toBe(1);
+it("gives each schedule the hash fields that SORT has expired in the last, although it doesn't name their key", async () => {
+  const seen = new Set<unknown>();
+  const sortTwice = async (redis: Redis) => {
+    const sort = () => redis.call('SORT_RO', 'ids', 'GET', 'item:*->boost');
+    seen.add(String(await sort()));
+    await count(redis);
+    await sleep(700);
+    await sort();
+  };
+  const data = (redis: Redis) =>
+    redis
+      .pipeline()
+      .rpush('ids', 1)
+      .hset('item:1', 'boost', 5)
+      .hpexpire('item:1', 500, 'FIELDS', 1, 'boost')
+      .exec();
+  await explore({ data, clients: [sortTwice, count], finally: () => true });
+  expect([...seen]).toEqual(['5']);
+});
+
+it('takes a hash whose only field has expired for a missing key', async () => {
+  const { summary } = await explore({
+    data: (redis) => redis.pipeline().hset('otp', 'code', 1).hpexpire('otp', 500, 'FIELDS', 1, 'code').exec(),
+    clients: [
+      (redis) => redis.incr('n'),
+      async (redis) => {
+        await count(redis);
+        await sleep(700);
+        await redis.incr('m');
+      },
+    ],
+  });
+  expect(summary).toMatch(/^all orders/);
 });
 
 it('writes the data again for another start time, so that its TTLs stay the same', async () => {
@@ -100,6 +129,8 @@ it.each<[unknown, RegExp]>([
   [['a'], /^data must be an object of keys and values, or a function that writes them/],
   [null, /^data must be an object/],
   [{ user: { name: undefined } }, /^the data for the key 'user' contains undefined/],
+  [() => ({ stock: 1 }), /^`data` wrote nothing to Redis/],
+  [(redis: Redis) => redis.set('hold', 1, 'PX', 100).then(() => sleep(200)), /^`data` slept for 200 ms/],
   [() => Promise.reject(new Error('no fixtures')), /^no fixtures$/],
 ])('rejects if `data` is %o', async (data, message) => {
   await expect(explore({ data: data as never, clients })).rejects.toThrow(message);
