@@ -35,6 +35,11 @@ const UNUSED_ENGINE_MODULES: Readonly<Record<string, readonly string[]>> = {
   'engine/option/open-option': ['readOpenOptions', 'withoutLoadOptions'],
   'engine/script-options': ['parseScriptLimits', 'readScriptOptions'],
   'scripting/coverage/script-counter': ['ScriptCounter'],
+  // Only snapshots and AOF rewrites walk the data while it changes.
+  'keyspace/key-walk': ['KeyWalk'],
+  'keyspace/value/zset-walk': ['ZSetWalk'],
+  'structs/hash-table/walk': ['SlotWalk'],
+  'structs/ring/walk': ['RingWalk'],
 };
 
 /** A bundler keeps every method of a class, so it can't drop those modules by itself. */
