@@ -18,6 +18,7 @@ const BENCHMARKS = [
   'memory',
   'start',
   'lint',
+  'explore',
   'test-suite',
   'sweep',
   'lock/single',
