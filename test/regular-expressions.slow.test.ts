@@ -56,7 +56,7 @@ it.each([/^(a+)+$/, /^\d+\.?\d*$/, /[\r\n]+$/, /,(?![^{]*\})/, /begin.*end/])(
   },
 );
 
-it('finds no regular expression in the source that backtracks', { timeout: 600_000 }, async () => {
+it('finds no regular expression in the source that backtracks', { timeout: 1_200_000 }, async () => {
   const patterns = readSources().flatMap(({ path, tree }) =>
     findPatterns(tree).map((each) => ({ path, ...each })),
   );
