@@ -9,6 +9,8 @@ import ts from 'typescript';
 
 /** esbuild's own comment at the start of a module. `hoistImports` adds one in a better place, and Lua's variables name their file. */
 const ESBUILD_FILE_NAME = /^\/\/ (?:[\w/-]+\.ts|lua:\S+)\n/gm;
+/** esbuild's annotation of an empty collection, which only gets in a reader's way. */
+const PURE_COLLECTION = /\/\* @__PURE__ \*\/ (?=new (?:Weak)?(?:Map|Set)\(\))/g;
 
 /** Strips types with TypeScript, which also drops their comments, and marks the comments that remain. */
 export const markComments: Plugin = {
@@ -33,6 +35,7 @@ export const markComments: Plugin = {
 export function unmarkComments(code: string): string {
   return code
     .replace(ESBUILD_FILE_NAME, '')
+    .replace(PURE_COLLECTION, '')
     .replace(/(?<=[;}]\n)(?= *\/[/*]!)/g, '\n')
     .replace(/(?<=^ *\/[/*])!/gm, '');
 }

@@ -3,7 +3,7 @@
  * it comes from tidelock's own sources and package.json.
  */
 import { execSync } from 'node:child_process';
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { build } from 'tsup';
@@ -60,6 +60,8 @@ async function buildCode(): Promise<void> {
 /** The types of the ES modules re-export those of CommonJS, which halves their size. */
 async function buildTypes(): Promise<void> {
   await buildDeclarations(ENTRIES, dist, ['cjs']);
+  for (const path of globSync('*.d.cts', { cwd: dist }).map((name) => join(dist, name)))
+    writeFileSync(path, indentWithTabs(readFileSync(path, 'utf8'), 4));
   writeFileSync(join(dist, 'redlock.d.ts'), "export * from './redlock.cjs';\n");
   writeFileSync(
     join(dist, 'node-redlock.d.ts'),
