@@ -128,6 +128,7 @@ it('lists the keys that only a later `setup` writes, so that writing the same va
 it.each<[unknown, RegExp]>([
   [['a'], /^data must be an object of keys and values, or a function that writes them/],
   [null, /^data must be an object/],
+  [{ log: [['first', ['a', 1]]] }, /^Redis rejected the data for the key 'log': ERR Invalid stream ID/],
   [{ user: { name: undefined } }, /^the data for the key 'user' contains undefined/],
   [() => ({ stock: 1 }), /^`data` wrote nothing to Redis/],
   [(redis: Redis) => redis.set('hold', 1, 'PX', 100).then(() => sleep(200)), /^`data` slept for 200 ms/],
