@@ -4,8 +4,7 @@ import { parseInt64 } from '../../../base/number/number.ts';
 import type { ServerBehaviour } from '../../compat/compat.ts';
 import { ListValue } from './list.ts';
 import type { SizeLimits } from './size-limits.ts';
-import { stringEncoding } from './string.ts';
-import { StringBuffer } from './string-buffer.ts';
+import { isString, stringEncoding } from './string.ts';
 import type { Value } from './value.ts';
 
 /** The key that holds a value. In newer servers, the encoding of a string depends on its key. */
@@ -21,7 +20,7 @@ export function encodingOf(
 ): string {
   if (typeof value === 'string' && compat.embedsWithKey && parseInt64(value) === undefined)
     return value.length <= maxEmbstrBytes(owningKey, compat) ? 'embstr' : 'raw';
-  if (typeof value !== 'object' || value instanceof StringBuffer) return stringEncoding(value);
+  if (isString(value)) return stringEncoding(value);
   if (
     value instanceof ListValue &&
     compat.usesListpackForLists &&

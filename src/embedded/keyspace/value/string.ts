@@ -32,7 +32,7 @@ export function expectString(value: Value | undefined): StringValue | undefined 
 }
 
 export function isString(value: Value): value is StringValue {
-  return typeof value !== 'object' || value instanceof StringBuffer;
+  return typeof value !== 'object' || value.type === 'string';
 }
 
 /** Returns the value as a ByteString. */
@@ -73,9 +73,7 @@ export function integerOf(value: StringValue): number | bigint | undefined {
  * returns a new object, the caller must store it at the key after modifying it.
  */
 export function toStringBuffer(value: StringValue | undefined): StringBuffer {
-  return value instanceof StringBuffer
-    ? value
-    : new StringBuffer(value === undefined ? EMPTY : textOf(value));
+  return typeof value === 'object' ? value : new StringBuffer(value === undefined ? EMPTY : textOf(value));
 }
 
 /** Returns the encoding name for OBJECT ENCODING. */
