@@ -3,7 +3,7 @@
  * after another on its session, and encodes the replies into one buffer, which is sent at the end of a turn of the
  * event loop.
  */
-import type { ByteString } from '../../base/bytes.ts';
+import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import { isRangeError } from '../../base/error.ts';
 import { REPLY_TOO_LARGE } from '../../base/error-reply.ts';
 import { realQueueMicrotask } from '../../base/event-loop.ts';
@@ -279,7 +279,7 @@ export class Connection implements Peer {
     replyBytes,
   }: Pick<MeasuredCall, 'reply' | 'transaction' | 'replyBytes'>): void {
     const { argv } = this.#decoder;
-    const found = this.#core.commands.find(argv[0]!);
+    const found = this.#core.commands.find(argv[0] ?? EMPTY);
     const command = found?.subcommandNamed?.get(argv[1]?.toLowerCase() ?? '') ?? found;
     if (command === undefined) return;
     const requestBytes = requestSizeBytes(argv);

@@ -285,6 +285,9 @@ export class RequestDecoder<C> {
     if (count > MAX_UNAUTHENTICATED_ARGUMENTS && this.isUnauthenticated)
       throw new ProtocolError('unauthenticated multibulk length');
     this.#missingArguments = Math.max(count, 0);
+    // If a long argument of the last request survived a minor garbage collection, only a full one could free it.
+    this.#requests = [[]];
+    this.#returnedRequestCount = 1;
     return true;
   }
 

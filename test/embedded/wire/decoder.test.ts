@@ -40,6 +40,12 @@ const argvs = fc.array(
   fc.tuple(name, fc.array(binary, { maxLength: 12 })).map(([first, rest]) => [first, ...rest]),
 );
 
+test('lets go of a long argument as soon as the next request begins', () => {
+  const decoder = decoderOf(`${request('set', 'key', 'x'.repeat(20 * KIB))}*2\r\n$3\r\nget`);
+  expect([decoder.next(), decoder.argv.length]).toEqual([true, 3]);
+  expect([decoder.next(), decoder.argv]).toEqual([false, []]);
+});
+
 describe('lookAhead()', () => {
   const stream = ['1', '2', '3'].map((key) => request('get', `key:${key}`)).join('');
 
