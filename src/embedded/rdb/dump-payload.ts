@@ -2,8 +2,9 @@
  * The payload format of DUMP and FUNCTION DUMP: RDB-encoded content, a two-byte RDB version and an eight-byte checksum.
  * The footer lets RESTORE reject payloads that are truncated, modified or from a newer server.
  */
-import { type ByteString, fromBuffer } from '../../base/bytes.ts';
+import type { ByteString } from '../../base/bytes.ts';
 import { bufferPool } from '../../base/memory/buffer-pool.ts';
+import { readTransientString } from '../../base/memory/transient-string.ts';
 import { Crc64 } from './crc64.ts';
 import { RDB_TYPE } from './rdb-format.ts';
 import { isBorrowedType, magicWordOf, type RdbDialect, REDIS_7_0, REDIS_8_8 } from './rdb-version.ts';
@@ -30,7 +31,7 @@ export function appendPayloadFooter(content: Uint8Array, dialect = REDIS_7_0): B
   sealed.writeUInt16LE(rdbVersionForType(content[0], dialect), length);
   const end = length + VERSION_BYTES;
   sealed.set(new Crc64().update(sealed.subarray(0, end)).digest(), end);
-  const payload = fromBuffer(sealed);
+  const payload = readTransientString(sealed, 0, sealed.length);
   bufferPool.recycle(sealed);
   return payload;
 }

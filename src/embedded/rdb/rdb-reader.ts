@@ -6,6 +6,7 @@
 import { type ByteString, bytes, MAX_STRING_BYTES } from '../../base/bytes.ts';
 import { bufferPool, MIN_POOLED_BYTES } from '../../base/memory/buffer-pool.ts';
 import { readLatin1 } from '../../base/memory/latin1.ts';
+import { MIN_EXTERNAL_STRING_BYTES } from '../../base/memory/transient-string.ts';
 import { decompressLzf, MAX_EXPANSION_RATIO } from './lzf.ts';
 import { NeedMoreBytes, RdbCorruptionError } from './rdb-corruption-error.ts';
 import { LENGTH_32_MARKER, LENGTH_64_MARKER, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
@@ -18,8 +19,6 @@ const SPECIAL_ENCODING_BASE = -1;
 
 /** Shorter strings are covered by the estimate for each element of a value. */
 const MIN_METERED_STRING_BYTES = 128;
-/** Node stores longer strings outside the heap. */
-const MAX_HEAP_STRING_BYTES = 0xfbee9;
 
 export class RdbReader {
   /** Called before a string is allocated on the heap. It can throw if there is no room. */
@@ -185,7 +184,7 @@ export class RdbReader {
   }
 
   #reserveString(length: number): void {
-    if (length < MAX_HEAP_STRING_BYTES) this.reserveHeap?.(length);
+    if (length < MIN_EXTERNAL_STRING_BYTES) this.reserveHeap?.(length);
   }
 
   #readEncodedInteger(encoding: number): number {

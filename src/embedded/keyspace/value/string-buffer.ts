@@ -12,6 +12,7 @@ import { isRangeError } from '../../../base/error.ts';
 import { OUT_OF_MEMORY } from '../../../base/error-reply.ts';
 import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
 import { MAX_WITH_BYTE_LENGTH, readLatin1, withByte } from '../../../base/memory/latin1.ts';
+import { readTransientString } from '../../../base/memory/transient-string.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { ObjectValue } from './value.ts';
 import { stringHeapBytes } from './value-size.ts';
@@ -67,14 +68,14 @@ export class StringBuffer implements ObjectValue {
 
   /** Returns the content as a string. */
   text(): ByteString {
-    return this.#isStoredAsString() ? this.#text : bytes(this.#bytes.latin1Slice(0, this.#length));
+    return this.#isStoredAsString() ? this.#text : readTransientString(this.#bytes, 0, this.#length);
   }
 
   /** Returns the bytes from `start` up to, but not including, `end`. */
   slice(start: number, end: number): ByteString {
     if (this.#isStoredAsString()) return bytes(this.#text.slice(start, end));
     const stop = Math.min(end, this.#length);
-    return start < stop ? bytes(this.#bytes.latin1Slice(start, stop)) : EMPTY;
+    return start < stop ? readTransientString(this.#bytes, start, stop) : EMPTY;
   }
 
   /** Returns the content as a Buffer whose bytes can be modified in place. Use it immediately; its length is fixed. */
@@ -136,7 +137,8 @@ export class StringBuffer implements ObjectValue {
   }
 
   clone(): StringBuffer {
-    return new StringBuffer(this.text(), { isFloatResult: this.#isFloatResult });
+    const text = this.#isStoredAsString() ? this.#text : readLatin1(this.#bytes, 0, this.#length);
+    return new StringBuffer(text, { isFloatResult: this.#isFloatResult });
   }
 
   /** Returns the part of the buffer that holds content. */
