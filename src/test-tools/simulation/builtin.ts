@@ -7,6 +7,7 @@ import assert from 'node:assert';
 import asyncHooks from 'node:async_hooks';
 import buffer from 'node:buffer';
 import constants from 'node:constants';
+import * as realCrypto from 'node:crypto';
 import diagnosticsChannel from 'node:diagnostics_channel';
 import events from 'node:events';
 import { isBuiltin } from 'node:module';
@@ -34,7 +35,7 @@ import { keepPromiseHooksOn } from './promise-hook.ts';
 import { createVirtualDate, createVirtualIntl, createVirtualTemporal } from './virtual-date.ts';
 import { createVirtualFs } from './virtual-fs.ts';
 import { createVirtualDns, createVirtualNet, createVirtualTls } from './virtual-net.ts';
-import { createVirtualCrypto, createVirtualMath } from './virtual-random.ts';
+import { createCryptoOverrides, createVirtualMath } from './virtual-random.ts';
 import { createVirtualTimers } from './virtual-timer.ts';
 
 /**
@@ -111,7 +112,7 @@ export function createProcessEnvironment(
   const process = createVirtualProcess(world, monitor, { env, ...(!sharesHostIo && createProcessIo()) });
   const console = sharesHostIo ? globalThis.console : createSilentConsole();
   const timers = createVirtualTimers(world, (text, name) => process.emitWarning(text, name));
-  const crypto = createVirtualCrypto(world, monitor);
+  const crypto = createCryptoOverrides(world, monitor);
   const performance = createVirtualPerformance(world);
   const globals = {
     ...timers.globals,
@@ -125,37 +126,41 @@ export function createProcessEnvironment(
     process,
     ...(!sharesHostIo && { console, ...createNetworkGlobals() }),
   };
-  const files = createVirtualFs(world, isLoadedPackageFile);
-  const dns = createVirtualDns({ world, network });
   const builtins: Record<string, unknown> = {
     ...PASSTHROUGH_MODULES,
     console,
-    crypto,
-    dns,
-    'dns/promises': dns.promises,
-    fs: files,
-    'fs/promises': files.promises,
-    net: createVirtualNet({ world: unwatched, network }),
-    os: createVirtualOs(world, hostname),
-    perf_hooks: createStubModule('perf_hooks', { performance }),
     process,
     timers: { ...timers.globals, promises: timers.promises },
     'timers/promises': timers.promises,
-    tls: createVirtualTls(),
-    tty: createStubModule('tty', { isatty: () => false }),
   };
-  // The stubs for unsupported modules are created lazily, because few processes need them.
-  for (const name of STUBBED_MODULES)
-    Object.defineProperty(builtins, name, { enumerable: true, get: () => createStubModule(name) });
-  // Node warns when this module is loaded, and may remove it.
-  if (isBuiltin('punycode'))
-    Object.defineProperty(builtins, 'punycode', {
-      enumerable: true,
-      get: () => requireReal('node:punycode'),
-    });
+  const promisesOf = (name: string) => (builtins[name] as { readonly promises: unknown }).promises;
+  // `explore` creates a process for each caller in each schedule, and few of them import these modules.
+  defineLazily(builtins, {
+    ...Object.fromEntries(STUBBED_MODULES.map((name) => [name, () => createStubModule(name)])),
+    crypto: () => cloneWithOverrides(realCrypto, { ...crypto, default: undefined }),
+    dns: () => createVirtualDns({ world, network }),
+    'dns/promises': () => promisesOf('dns'),
+    fs: () => createVirtualFs(world, isLoadedPackageFile),
+    'fs/promises': () => promisesOf('fs'),
+    net: () => createVirtualNet({ world: unwatched, network }),
+    os: () => createVirtualOs(world, hostname),
+    perf_hooks: () => createStubModule('perf_hooks', { performance }),
+    tls: createVirtualTls,
+    tty: () => createStubModule('tty', { isatty: () => false }),
+    // Node warns when this module is loaded, and may remove it.
+    ...(isBuiltin('punycode') && { punycode: () => requireReal('node:punycode') }),
+  });
   // Code can load built-in modules with this function instead of `require`.
   Object.assign(process, { getBuiltinModule: (name: string) => builtins[name.replace(/^node:/, '')] });
   return { globals, builtins };
+}
+
+/** Adds properties whose values are created when they are first read. */
+function defineLazily(target: object, factories: Readonly<Record<string, () => unknown>>): void {
+  for (const [name, create] of Object.entries(factories)) {
+    let value: unknown;
+    Object.defineProperty(target, name, { enumerable: true, get: () => (value ??= create()) });
+  }
 }
 
 /** Creates `performance` on the simulated clock. Marks and measures are not stored, because nothing here reads them. */

@@ -1,6 +1,5 @@
 /** The random numbers of a simulated process: `Math.random`, and the random functions of `crypto`. */
 
-import * as realCrypto from 'node:crypto';
 import {
   type randomBytes as realBytes,
   type randomFillSync as realFill,
@@ -22,10 +21,10 @@ export function createVirtualMath(world: World): Math {
 }
 
 /**
- * Creates a `node:crypto` whose random functions use the simulated process's random generator. Hashes and ciphers are
- * the real ones.
+ * Creates the members of `node:crypto` that use randomness, on the simulated process's random generator. Hashes and ciphers
+ * need no replacement.
  */
-export function createVirtualCrypto(world: World, monitor: ProcessMonitor = NO_MONITOR): typeof realCrypto {
+export function createCryptoOverrides(world: World, monitor: ProcessMonitor = NO_MONITOR) {
   const fill = <View extends ArrayBufferView>(view: View): View => {
     const bytes = Buffer.isBuffer(view) ? view : Buffer.from(view.buffer, view.byteOffset, view.byteLength);
     for (let i = 0; i < bytes.length; i++) bytes[i] = Math.floor(world.random() * BYTE_VALUE_COUNT);
@@ -50,7 +49,7 @@ export function createVirtualCrypto(world: World, monitor: ProcessMonitor = NO_M
   const randomFill = (view: ArrayBufferView, done: ResultCallback) => later(fill(view), done);
   const subtle = createVirtualSubtle(world);
   const webcrypto = cloneWithOverrides(realWebcrypto, { getRandomValues: fill, randomUUID, subtle });
-  const own = {
+  return {
     randomBytes: randomBytes as typeof realBytes,
     pseudoRandomBytes: randomBytes,
     randomFillSync: fill as typeof realFill,
@@ -61,7 +60,6 @@ export function createVirtualCrypto(world: World, monitor: ProcessMonitor = NO_M
     subtle,
     webcrypto,
   };
-  return cloneWithOverrides(realCrypto, { ...own, default: undefined });
 }
 
 /** A version 4 UUID (RFC 9562) from 16 random bytes. */

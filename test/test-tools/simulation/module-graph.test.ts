@@ -24,6 +24,16 @@ function run<Exports = unknown>(body: string, world = new ManualWorld({ startMs:
 }
 
 describe('a simulated process', () => {
+  it.each(['crypto', 'dns', 'fs', 'fs/promises', 'http', 'net', 'os', 'tls'])(
+    'keeps its own changes to node:%s, and shares them with no other process',
+    (name) => {
+      const count = `const imported = () => require('${name}');
+        imported().count = (imported().count ?? 0) + 1;
+        module.exports = process.getBuiltinModule('${name}').count;`;
+      expect([run(count), run(count)]).toEqual([1, 1]);
+    },
+  );
+
   it.each(['setTimeout', 'setInterval', 'setImmediate'])(
     'cancels a %s that is declared with `using`',
     async (start) => {

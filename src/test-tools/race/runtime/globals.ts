@@ -19,7 +19,7 @@ import {
 import { RealWorld, randomHex, type Timer, type World } from '../../../base/world.ts';
 import type { Method, Patches } from '../../intercept/base/patches.ts';
 import { createVirtualDate, createVirtualNow } from '../../simulation/virtual-date.ts';
-import { createVirtualCrypto } from '../../simulation/virtual-random.ts';
+import { createCryptoOverrides } from '../../simulation/virtual-random.ts';
 import { createVirtualAbortSignal, createVirtualTimers } from '../../simulation/virtual-timer.ts';
 import type { RaceRuntime } from './race-runtime.ts';
 
@@ -145,7 +145,7 @@ export function patchRealWorld(
 }
 
 export function patchRandom(world: World, patches: Patches): void {
-  const own = createVirtualCrypto(world);
+  const own = createCryptoOverrides(world);
   const { randomBytes, pseudoRandomBytes, randomFill, randomInt, randomUUID } = own;
   // A pool outlives the schedule. With seeded bytes it would repeat its IDs, and shift the caller's other numbers.
   const exceptPools = (real: Method, self: unknown, args: unknown[]) => {
