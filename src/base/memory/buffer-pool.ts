@@ -17,9 +17,10 @@ export class BufferPool {
   #spares: WeakRef<Map<number, ArrayBufferLike[]>> | undefined;
   readonly #borrowed = new WeakSet<ArrayBufferLike>();
 
-  /** Returns a buffer that may contain old data. You can keep it instead of recycling it. */
+  /** Returns a buffer that may contain old data. A small one may be part of Node's shared slab, so don't keep it for long. */
   take(size: number): Buffer {
-    if (size < MIN_POOLED_BYTES || size > MAX_POOLED_BYTES) return Buffer.allocUnsafeSlow(size);
+    if (size < MIN_POOLED_BYTES) return Buffer.allocUnsafe(size);
+    if (size > MAX_POOLED_BYTES) return Buffer.allocUnsafeSlow(size);
     const capacity = 1 << (32 - Math.clz32(size - 1));
     const memory = this.#spares?.deref()?.get(capacity)?.pop() ?? Buffer.allocUnsafeSlow(capacity).buffer;
     this.#borrowed.add(memory);
@@ -39,9 +40,9 @@ export class BufferPool {
     this.#spares = new WeakRef(spares.set(buffer.byteLength, sameSize));
   }
 
-  /** Moves the first `length` bytes of a buffer to one of the given size, and recycles the old one. */
+  /** Moves the first `length` bytes of a buffer to one of the given size, and recycles the old one. You can keep the result. */
   grow(buffer: Buffer, length: number, size: number): Buffer {
-    const grown = this.take(size);
+    const grown = size < MIN_POOLED_BYTES ? Buffer.allocUnsafeSlow(size) : this.take(size);
     grown.set(buffer.subarray(0, length));
     this.recycle(buffer);
     return grown;

@@ -4,7 +4,7 @@
  * middle of a value, it throws Shortage, and the caller retries with more bytes.
  */
 import { type ByteString, bytes, MAX_STRING_BYTES } from '../../base/bytes.ts';
-import { bufferPool, MIN_POOLED_BYTES } from '../../base/memory/buffer-pool.ts';
+import { bufferPool } from '../../base/memory/buffer-pool.ts';
 import { readLatin1 } from '../../base/memory/latin1.ts';
 import { MIN_EXTERNAL_STRING_BYTES } from '../../base/memory/transient-string.ts';
 import { decompressLzf, MAX_EXPANSION_RATIO } from './lzf.ts';
@@ -213,7 +213,7 @@ export class RdbReader {
     if (length > MAX_STRING_BYTES) throw this.corruptionError('a string is too long');
     const compressed = this.readRaw(compressedLength);
     if (length <= compressedLength * MAX_EXPANSION_RATIO) {
-      const plain = length < MIN_POOLED_BYTES ? Buffer.allocUnsafe(length) : bufferPool.take(length);
+      const plain = bufferPool.take(length);
       if (decompressLzf(compressed, plain)) return plain;
     }
     throw this.corruptionError('a compressed string is corrupt');

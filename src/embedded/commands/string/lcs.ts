@@ -87,7 +87,7 @@ function checkTableSize(ctx: Context, a: ByteString, b: ByteString): void {
 function findLcs(a: ByteString, b: ByteString): LcsResult {
   const width = b.length + 1;
   const memory = bufferPool.take((a.length + 1) * width * TABLE_CELL_BYTES);
-  const table = new Int32Array(memory.buffer, 0, (a.length + 1) * width).fill(0, 0, width);
+  const table = new Int32Array(memory.buffer, memory.byteOffset, (a.length + 1) * width).fill(0, 0, width);
   const bytesOfB = toBuffer(b);
   for (let i = 0; i < a.length; i++)
     fillRow(table, { above: i * width, row: (i + 1) * width }, a.charCodeAt(i), bytesOfB);
