@@ -4,7 +4,13 @@ import { join } from 'node:path';
 import { isDynamicPattern } from 'tinyglobby';
 import { tryOrUndefined } from '../../base/error.ts';
 import { describeSystemError } from '../../base/system-error.ts';
-import { type FindOptions, findFiles, LUA_FILES, listScriptFiles } from './file/find-files.ts';
+import {
+  type FindOptions,
+  findFiles,
+  LUA_FILES,
+  listScriptFiles,
+  type ScriptFiles,
+} from './file/find-files.ts';
 
 export interface FoundFile {
   readonly path: string;
@@ -56,7 +62,9 @@ function expandPathArgument(arg: string, selection: FileSelection): readonly str
     } catch (error) {
       throw new Error(`cannot read ${arg}: ${describeSystemError(error)}`);
     }
-    return selection === 'all' ? findScriptFilesUnder(arg) : findFilesUnder(arg, [LUA_FILES], options);
+    if (selection !== 'all') return findFilesUnder(arg, [LUA_FILES], options);
+    const { luaFiles, sources } = findScriptFilesUnder(arg);
+    return luaFiles.concat(sources.toSorted());
   }
   const path = withForwardSlashes(arg);
   if (found !== undefined) return [path];
@@ -73,7 +81,7 @@ function expandPathArgument(arg: string, selection: FileSelection): readonly str
 }
 
 /** Returns the Lua files in a directory, and its source files other than tests and build output. */
-export function findScriptFilesUnder(directory: string): readonly string[] {
+export function findScriptFilesUnder(directory: string): ScriptFiles {
   // Joining a name normalises the directory, and drops a leading `./`.
   return listScriptFiles(withForwardSlashes(join(directory, '_')).slice(0, -1));
 }

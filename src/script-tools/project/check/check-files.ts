@@ -73,11 +73,9 @@ export interface CheckOptions {
  * whether it is reported, never what its diagnostics are.
  */
 export function checkFiles(files: readonly FoundFile[], options: CheckOptions): CheckResult {
-  const { enclosingProject, language, readEditorText = () => undefined } = options;
+  const { enclosingProject, readEditorText = () => undefined } = options;
   const selection = new SelectedFiles(files);
-  const [luaPaths, sourcePaths]: [string[], string[]] = [[], []];
-  for (const path of enclosingProject?.paths() ?? [])
-    (isSource(path, language) ? sourcePaths : luaPaths).push(path);
+  const { luaFiles: luaPaths = [], sources: sourcePaths = [] } = enclosingProject?.listFiles() ?? {};
   const isOther = (path: string): boolean => !selection.has(path);
   const read = readFiles([...files.map(({ path }) => path), ...luaPaths.filter(isOther)], options);
   const readSource = (path: string) => readEditorText(path) ?? tryOrUndefined(() => readSourceFile(path));

@@ -25,7 +25,9 @@ export function checkOneFile(
       linters,
       readEditorText,
       // Reading the project for every file would be too slow, so only ask it about loaders.
-      ...(enclosingProject && { enclosingProject: { ...enclosingProject, paths: () => [] } }),
+      ...(enclosingProject && {
+        enclosingProject: { ...enclosingProject, listFiles: () => ({ luaFiles: [], sources: [] }) },
+      }),
       isDeclaredElsewhere: (name) => index().isDeclaredByOtherHeader(path, name),
     },
   );

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { findFiles } from '../file/find-files.ts';
+import { findFiles, type ScriptFiles } from '../file/find-files.ts';
 import { findScriptFilesUnder } from '../find-scripts.ts';
 import { CONFIG_FILE_NAME } from './config-file.ts';
 
@@ -13,7 +13,7 @@ export interface EnclosingProject {
   /** The project's directory, relative to the working directory. Files from several projects give several. */
   readonly roots: readonly string[];
   /** The project's Lua files and source files. */
-  paths(): readonly string[];
+  listFiles(): ScriptFiles;
   /** Whether the project contains a Lua file with this name. */
   hasModule(name: string): boolean;
   /** Whether the project contains code, in any language, that could change this Lua file before Redis gets it. */
@@ -45,13 +45,20 @@ export function findEnclosingProject(files: readonly string[]): EnclosingProject
   const isTest = (path: string): boolean =>
     TEST_PATH_PATTERN.test(relative(rootOf(dirname(resolve(path))) ?? dirname(path), path));
   const mayBeConcatenatedWith = (other: string, file: string): boolean => !isTest(other) || isTest(file);
-  let found: readonly string[] | undefined;
-  const paths = (): readonly string[] => (found ??= roots.flatMap(findScriptFilesUnder));
+  let found: ScriptFiles | undefined;
+  const listFiles = (): ScriptFiles =>
+    (found ??= roots.map(findScriptFilesUnder).reduce(
+      (all, { luaFiles, sources }) => ({
+        luaFiles: all.luaFiles.concat(luaFiles),
+        sources: all.sources.concat(sources),
+      }),
+      { luaFiles: [], sources: [] },
+    ));
   let code: readonly { readonly path: string; readonly text: string }[] | undefined;
   return {
     roots,
-    paths,
-    hasModule: (name) => paths().some((path) => basename(path) === `${name}.lua`),
+    listFiles,
+    hasModule: (name) => listFiles().luaFiles.some((path) => basename(path) === `${name}.lua`),
     mayBeConcatenatedWith,
     hasLoaderFor(file) {
       code ??= [...files, ...roots.flatMap(findCodeFiles)]

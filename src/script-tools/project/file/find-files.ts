@@ -3,25 +3,46 @@ import { readdirSync } from 'node:fs';
 import { globSync } from 'tinyglobby';
 import { tryOrUndefined } from '../../../base/error.ts';
 
-/** JavaScript and TypeScript files, which may contain scripts in strings. */
-export const JAVASCRIPT_FILES = '**/*.{js,cjs,mjs,jsx,ts,cts,mts,tsx}';
-/** Source files in the other supported languages. */
-export const OTHER_LANGUAGE_FILES = '**/*.{py,go,rb,java,kt,php,cs}';
-/** Tests, vendored code and build output, which are skipped unless the user names them. */
-export const DEFAULT_EXCLUDED_GLOBS = [
-  '**/{coverage,dist,build,out}/**',
-  '**/{test,tests,__tests__}/**',
-  '**/*.{test,spec}.*',
-  '**/*.d.{ts,cts,mts}',
-  '**/{vendor,spec}/**',
-  '**/*_{test,spec}.*',
+const JAVASCRIPT_EXTENSIONS = ['js', 'cjs', 'mjs', 'jsx', 'ts', 'cts', 'mts', 'tsx'];
+const OTHER_EXTENSIONS = ['py', 'go', 'rb', 'java', 'kt', 'php', 'cs'];
+const EXCLUDED_DIRECTORIES = [
+  'coverage',
+  'dist',
+  'build',
+  'out',
+  'test',
+  'tests',
+  '__tests__',
+  'vendor',
+  'spec',
 ];
 
-const SOURCE_NAME_PATTERN = toNamePattern([JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES]);
-const EXCLUDED_NAME_PATTERN = toNamePattern(DEFAULT_EXCLUDED_GLOBS);
+/** JavaScript and TypeScript files, which may contain scripts in strings. */
+export const JAVASCRIPT_FILES = `**/*.{${JAVASCRIPT_EXTENSIONS}}`;
+/** Source files in the other supported languages. */
+export const OTHER_LANGUAGE_FILES = `**/*.{${OTHER_EXTENSIONS}}`;
+const SOURCE_NAME_PATTERN = new RegExp(
+  `\\.(?:${[...JAVASCRIPT_EXTENSIONS, ...OTHER_EXTENSIONS].join('|')})$`,
+);
+
+/** Tests, vendored code and build output, which are skipped unless the user names them. */
+export const DEFAULT_EXCLUDED_GLOBS = [
+  `**/{${EXCLUDED_DIRECTORIES}}/**`,
+  '**/*{.,_}{test,spec}.*',
+  '**/*.d.{ts,cts,mts}',
+];
+const EXCLUDED_NAME_PATTERN = new RegExp(
+  `^(?:${EXCLUDED_DIRECTORIES.join('|')})$|[._](?:test|spec)\\.|\\.d\\.[cm]?ts$`,
+);
+
 /** Windows and macOS treat `.LUA` as the same extension. */
 export const LUA_FILES = '**/*.[lL][uU][aA]';
-const LUA_NAME_PATTERN = toNamePattern([LUA_FILES]);
+const LUA_NAME_PATTERN = /\.lua$/i;
+
+export interface ScriptFiles {
+  readonly luaFiles: readonly string[];
+  readonly sources: readonly string[];
+}
 
 export interface FindOptions {
   readonly root?: string;
@@ -43,33 +64,25 @@ export function findFiles(
 }
 
 /**
- * Returns the Lua files in a directory, and then its source files other than tests and build output. It skips what `findFiles`
- * skips. Every run of the linter lists its whole project, and matching names instead of paths makes that several times as fast.
+ * Returns the Lua files in a directory, sorted, and its source files other than tests and build output, unsorted. It skips what
+ * `findFiles` skips. Every run of the linter lists its whole project, and matching names instead of paths makes that several
+ * times as fast.
  * @param prefix the directory with a slash at its end, or '' for the working directory. Each result starts with it.
  */
-export function listScriptFiles(prefix: string): readonly string[] {
+export function listScriptFiles(prefix: string): ScriptFiles {
   const [luaFiles, sources]: [string[], string[]] = [[], []];
-  const directories = [{ path: prefix, isExcluded: false }];
-  for (const { path, isExcluded } of directories)
+  // One long loop over all directories would make V8 spend 10 ms on compiling it, just before it ends.
+  const visit = (path: string, isExcluded: boolean): void => {
     for (const entry of tryOrUndefined(() => readdirSync(path || '.', { withFileTypes: true })) ?? []) {
       const { name } = entry;
       if (name.startsWith('.') || name === 'node_modules') continue;
-      if (entry.isDirectory())
-        directories.push({
-          path: `${path}${name}/`,
-          isExcluded: isExcluded || EXCLUDED_NAME_PATTERN.test(name),
-        });
+      if (entry.isDirectory()) visit(`${path}${name}/`, isExcluded || EXCLUDED_NAME_PATTERN.test(name));
       else if (!entry.isFile()) continue;
       else if (LUA_NAME_PATTERN.test(name)) luaFiles.push(path + name);
       else if (!isExcluded && SOURCE_NAME_PATTERN.test(name) && !EXCLUDED_NAME_PATTERN.test(name))
         sources.push(path + name);
     }
-  return luaFiles.sort().concat(sources.sort());
-}
-
-/** Converts the globs of this file, each of which matches one name at any depth, to a pattern for that name. */
-function toNamePattern(globs: readonly string[]): RegExp {
-  const syntax: Readonly<Record<string, string>> = { '{': '(?:', ',': '|', '}': ')', '.': '\\.', '*': '.*' };
-  const names = globs.map((glob) => glob.split('/')[1]!.replace(/[{,}.*]/g, (mark) => syntax[mark]!));
-  return new RegExp(`^(?:${names.join('|')})$`, 's');
+  };
+  visit(prefix, false);
+  return { luaFiles: luaFiles.sort(), sources };
 }

@@ -91,5 +91,6 @@ it("lists the linter's files as the globs do, but not everything in a directory 
     ...findFiles([LUA_FILES], { root }),
     ...findFiles([JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES], { root, exclude: DEFAULT_EXCLUDED_GLOBS }),
   ].filter((path) => path !== 'chart.js/README');
-  expect(listScriptFiles(`${root}/`)).toEqual(expected.map((path) => `${root}/${path}`));
+  const { luaFiles, sources } = listScriptFiles(`${root}/`);
+  expect([...luaFiles, ...sources.toSorted()]).toEqual(expected.map((path) => `${root}/${path}`));
 });
