@@ -1,5 +1,5 @@
 /** Reads the scripts that are embedded in the strings of source files. */
-import { basename, dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { checkSize } from '../../../base/file/read-limited.ts';
 import { explainFailure } from '../file/read-text.ts';
 import { collectEmbeddedScripts, type EmbeddedScript } from './embedded-script.ts';
@@ -7,13 +7,14 @@ import { createScriptFinder } from './script-candidate.ts';
 import { SourceFile } from './source/file-position.ts';
 import { isSourceFile } from './source/script-selector.ts';
 import { SourceModule, type SourceModules } from './source/source-file.ts';
+import { listSpecifiers, toImportName } from './source/specifier.ts';
 
 /** The limit for a source file that contains Lua. Its tokens take about 70 times its size in memory. */
 const MAX_SOURCE_MB = 5;
 
 /** Returns the source. @throws Error if it may contain scripts, but is too large to search for them */
 export function checkSourceSize(path: string, source: string): string {
-  if (mayContainScript(source))
+  if (source.length > MAX_SOURCE_MB * 1e6 && mayContainScript(source))
     explainFailure(`the source file ${path}`, () => checkSize(source.length, MAX_SOURCE_MB));
   return source;
 }
@@ -61,13 +62,12 @@ export function readEmbeddedAndImportedScripts(
     sourceModules.add(path, source, isSourceFile(path) ? undefined : language),
   );
   const withScripts = read.filter((sourceModule) => sourceModule.mayHaveScript);
-  const imports = buildImportPattern([...scriptPaths, ...withScripts.map(({ file }) => file.path)]);
-  // Many files share a name such as types.ts, so resolve each candidate import to see which file it really is.
+  const importNames = new Set(
+    [...scriptPaths, ...withScripts.map(({ file }) => file.path)].map((path) => toImportName(resolve(path))),
+  );
   const isUser = ({ file }: SourceModule): boolean =>
-    [...file.source.matchAll(imports)].some(({ 1: path }) => {
-      const imported = sourceModules.resolveImport(file, path as string);
-      return imported instanceof SourceModule && imported.mayHaveScript;
-    }) || mayReadLuaFile(file.source);
+    mayReadLuaFile(file.source) ||
+    importsScript(file, selectScriptSpecifiers(listSpecifiers(file.source), importNames), sourceModules);
   const users = read.filter((sourceModule) => !sourceModule.mayHaveScript && isUser(sourceModule));
   return collectEmbeddedScripts(
     [...withScripts, ...users].flatMap(createScriptFinder(sourceModules)),
@@ -75,32 +75,22 @@ export function readEmbeddedAndImportedScripts(
   );
 }
 
-/** Builds a pattern that matches import specifiers whose last segment is the name of one of these files. */
-function buildImportPattern(paths: readonly string[]): RegExp {
-  const names = new Set(paths.map((path) => toImportName(path).replace(/[^\w-]/g, '.')));
-  // The pattern finds a specifier's closing quote first, and then checks the file names with a lookbehind. Otherwise
-  // the regex engine would try every name at every character of every path.
-  return new RegExp(
-    `['"]([.@~#][^'"\\n]{0,500}(?=['"])(?<=/(?:${[...names].join('|')})(?:/index)?(?:\\.\\w+)?))['"]`,
-    'g',
-  );
+/** Returns the specifiers that may lead to a script, because they end in the name of a file that contains one. */
+export function selectScriptSpecifiers(
+  specifiers: readonly string[],
+  importNames: ReadonlySet<string>,
+): readonly string[] {
+  return specifiers.filter((specifier) => importNames.has(toImportName(specifier)));
 }
 
-function toImportName(path: string): string {
-  const name = basename(path).replace(/\.\w+$/, '');
-  return name === 'index' ? basename(dirname(resolve(path))) : name;
+/** Many files share a name such as types.ts, so only resolving a specifier shows which file it means. */
+export function importsScript(
+  file: Pick<SourceFile, 'path'>,
+  specifiers: readonly string[],
+  sourceModules: SourceModules,
+): boolean {
+  return specifiers.some((specifier) => {
+    const imported = sourceModules.resolveImport(file, specifier);
+    return imported instanceof SourceModule && imported.mayHaveScript;
+  });
 }
-
-/** Returns the word that `listQuotedPaths` gives every specifier in which `buildImportPattern` finds this file's name. */
-export function toPathWord(path: string): string {
-  return firstWordOf(toImportName(path));
-}
-
-/** Returns each quoted path with the first word of the name at its end: `user` for `'../user.service/index.js'`. */
-export function listQuotedPaths(source: string): readonly { readonly path: string; readonly word: string }[] {
-  return (source.match(/(?<=['"])[.@~#][^'"\n]{0,500}(?=['"])/g) ?? [])
-    .filter((path) => path.includes('/'))
-    .map((path) => ({ path, word: firstWordOf(basename(path.replace(/\/index(?:\.\w+)?$/, ''))) }));
-}
-
-const firstWordOf = (name: string): string => /^[\w-]*/.exec(name)?.[0] ?? '';

@@ -2,7 +2,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, posix, resolve } from 'node:path';
 import * as fc from 'fast-check';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { type LintProjectResult, lintProject } from '../../../../src/lint.ts';
 import { SEED } from '../../../support/seed.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
@@ -32,13 +32,21 @@ const READ = (path: string) => `const TAKE = fs.readFileSync(${path}, 'utf8');`;
 const home = process.cwd();
 afterEach(() => process.chdir(home));
 
+/** With a cache, the linter traces each candidate. Without one, or with very many candidates, it uses the graph of specifiers. */
+const SETUPS: Readonly<Record<string, Files>> = {
+  'a cache': {},
+  'no cache': { 'node_modules/.cache': 'a file, so that the directory cannot be created' },
+};
+
 function createProject(files: Files): void {
-  process.chdir(createTemporaryDirectory());
+  const root = resolve(createTemporaryDirectory(), 'project');
+  mkdirSync(root);
+  process.chdir(root);
   for (const [path, text] of Object.entries({ ...PROJECT, '.store/.keep': '', ...files })) {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text);
   }
-  mkdirSync('node_modules');
+  mkdirSync('node_modules', { recursive: true });
   for (const [link, target] of Object.entries(LINKS)) symlinkSync(resolve(target), link, 'junction');
 }
 
@@ -54,10 +62,16 @@ function describeFile({ diagnostics }: LintProjectResult, target: string): reado
 const caller = (text: string): Files => ({ 'src/app.ts': text });
 const viaBarrel = (path: string, specifier: string): Files => ({
   [path]: "export * from '../pkg/take';",
-  ...caller(`import { TAKE } from '${specifier}'; ${RUN_JOINED}`),
+  ...caller(`import { TAKE } from "${specifier}"; ${RUN_JOINED}`),
 });
 
-it.each<[string, string, Files]>([
+/** Calls `load` in src/load.ts. */
+const viaLoader = (loader: string, argument: string): Files => ({
+  'src/load.ts': loader,
+  ...caller(`import { load } from './load'; const TAKE = load(${argument}); ${RUN_JOINED}`),
+});
+
+const CALLERS: readonly (readonly [string, string, Files])[] = [
   ['a comment after `from`', SOURCE, caller(`import { TAKE } from /* x */ '@/pkg/take'; ${RUN}`)],
   ['a line comment', SOURCE, caller(`import { TAKE } from // it's\n'workspace'; ${RUN_JOINED}`)],
   ['a comment in `import()`', SOURCE, caller(`const { TAKE } = await import(/* x */ '../pkg/take'); ${RUN}`)],
@@ -95,11 +109,38 @@ it.each<[string, string, Files]>([
       ),
     },
   ],
-])('finds a caller that reaches the file through %s', async (_, target, files) => {
-  createProject(files);
-  const expected = await lint('.', target);
-  expect(expected).toEqual([expect.stringContaining('missing-argument')]);
-  expect(await lint(target)).toEqual(expected);
+  [
+    'a path that leaves the project and enters it again',
+    SOURCE,
+    caller(`import { TAKE } from '../../project/pkg/take'; ${RUN}`),
+  ],
+  ['an apostrophe in its specifier', SOURCE, viaBarrel("src/it's.ts", "./it's")],
+  ...[
+    'export function load(path) { return readFileSync(path); }',
+    'export const load = async (path) => await readFile(path);',
+    `export const load = (path) => \`\${loadLuaFile(path)}\`;`,
+    'const all = { read: (path) => readFileSync(path) }; export const { read: load } = all;',
+    'const all = () => ({ read: (path) => readFileSync(path) }); export const load = all().read;',
+    'class Files { static read = (path) => readFileSync(path); } export const load = Files.read;',
+    'module.exports = { load: function (path) { return readFileSync /* x */ (path); } };',
+  ].map((loader) => [`\`${loader}\``, LUA, viaLoader(loader, `'../${LUA}'`)] as const),
+  [
+    'a function in a skipped directory',
+    SOURCE,
+    {
+      'build/load.ts': 'export const load = (path) => require(path).TAKE;',
+      ...viaLoader("export * from '../build/load';", "'../pkg/take'"),
+    },
+  ],
+];
+
+describe.each(Object.entries(SETUPS))('with %s', (_, setup) => {
+  it.each(CALLERS)('finds a caller that reaches the file through %s', async (_, target, files) => {
+    createProject({ ...setup, ...files });
+    const expected = await lint('.', target);
+    expect(expected).toEqual([expect.stringContaining('missing-argument')]);
+    expect(await lint(target)).toEqual(expected);
+  });
 });
 
 it('treats a header as part of its importer, however its path is spelled', async () => {
@@ -151,6 +192,7 @@ const IMPORTS: readonly ((specifier: string, gap: string) => string)[] = [
   (path, gap) => `const { TAKE } = require${gap}(${gap}'${path}'${gap});`,
   (path, gap) => `const { TAKE } = await import(${gap}\`${path}\`);`,
   (path) => READ(`new URL('${path}', import.meta.url)`),
+  (path, gap) => `const load = (name) => require${gap}(name); const { TAKE } = load('${path}');`,
 ];
 const USES = [
   'export { TAKE };',
@@ -168,24 +210,27 @@ const hop = fc.record({
   use: fc.constantFrom(...USES),
 });
 
-it('gives each file of a random import graph the diagnostics of a run over the whole project', async () => {
-  let affectedCount = 0;
-  const hops = fc.array(hop, { minLength: HOPS.length, maxLength: HOPS.length });
-  const property = fc.property(hops, async (all) => {
-    const files = all.map(({ to, spell, load, gap, use }, i) => [
-      HOPS[i]!,
-      `${load(spell(HOPS[i]!, to), gap)}\n${use}`,
-    ]);
-    createProject(Object.fromEntries(files));
-    const whole = await lintProject(['.']);
-    for (const target of [SOURCE, LUA, ...HOPS]) {
-      const expected = describeFile(whole, target);
-      expect(await lint(target), `${target} in ${JSON.stringify(files)}`).toEqual(expected);
-      // Messages name callers as their paths were spelled.
-      expect(await lint(resolve(target))).toHaveLength(expected.length);
-      if (expected.length > 0) affectedCount++;
-    }
-  });
-  await fc.assert(property, { seed: Number(SEED), numRuns: 25 });
-  expect(affectedCount).toBeGreaterThan(10);
-});
+it.each(Object.entries(SETUPS))(
+  'gives each file of a random import graph the diagnostics of a run over the whole project, with %s',
+  async (_, setup) => {
+    let affectedCount = 0;
+    const hops = fc.array(hop, { minLength: HOPS.length, maxLength: HOPS.length });
+    const property = fc.property(hops, async (all) => {
+      const files = all.map(({ to, spell, load, gap, use }, i) => [
+        HOPS[i]!,
+        `${load(spell(HOPS[i]!, to), gap)}\n${use}`,
+      ]);
+      createProject({ ...setup, ...Object.fromEntries(files) });
+      const whole = await lintProject(['.']);
+      for (const target of [SOURCE, LUA, ...HOPS]) {
+        const expected = describeFile(whole, target);
+        expect(await lint(target), `${target} in ${JSON.stringify(files)}`).toEqual(expected);
+        // Messages name callers as their paths were spelled.
+        expect(await lint(resolve(target))).toHaveLength(expected.length);
+        if (expected.length > 0) affectedCount++;
+      }
+    });
+    await fc.assert(property, { seed: Number(SEED), numRuns: 25 });
+    expect(affectedCount).toBeGreaterThan(10);
+  },
+);

@@ -29,8 +29,14 @@ const TEXTS = [
   ...[EMPTY, REEXPORT, REEXPORT, "export * from '@/b';"],
   ...['../take.lua', '../../take.lua'].map(callFile),
   ...['./take', '../take/index.js', '@/take', './a.js', '.'].map(callImport),
-  ...['@/a', '@/b', '@/c', '../build/e'].map(callJoined),
+  ...['@/a', '@/b', '@/c', '../build/e', './b', './b.js', './c'].map(callJoined),
+  "const load = (path) => require(path); export const { TAKE } = load('@/' + 'take');",
+  "export const TAKE = readFileSync('../take.lua');",
 ];
+/** So many files may contain scripts that the linter doesn't trace them all. */
+const CANDIDATES = Object.fromEntries(
+  Array.from({ length: 310 }, (_, i) => [`candidate/${i}.ts`, '// ARGV']),
+);
 const aliasTo = (directory: string) => `{ "compilerOptions": { "paths": { "@/*": ["./${directory}/*"] } } }`;
 
 const home = process.cwd();
@@ -91,44 +97,50 @@ const step = fc.oneof(
   fc.record({ kind: fc.constantFrom('tick', 'tick', 'truncate the cache') }),
 );
 
-it('gives a file the diagnostics that it gets when every file is read, under edits, renames and branch switches', async () => {
-  const seen = new Set<string>();
-  const property = fc.property(fc.array(step, { minLength: 12, maxLength: 12 }), async (steps) => {
-    const { at, write, tick, touch } = createProject();
-    for (const each of steps) {
-      if ('text' in each) write(each.place, each.text);
-      else if (each.kind === 'swap names') {
-        const moves = [
-          [each.place, 'moved'],
-          [each.other, each.place],
-          ['moved', each.other],
-        ] as const;
-        for (const [from, to] of moves) {
-          if (fs.existsSync(at(from))) fs.renameSync(at(from), at(to));
-          touch(to);
-        }
-      } else if (each.kind === 'switch branch') {
-        for (const path of FILLERS) touch(path);
-        tick();
-        for (const [i, path] of PLACES.entries()) write(path, each.texts[i]!);
-        fs.rmSync(at(each.absent));
-        write('tsconfig.json', aliasTo(each.alias));
-      } else if (each.kind === 'truncate the cache' && fs.existsSync(at(CACHE)))
-        fs.truncateSync(at(CACHE), 500);
-      if (each.kind.endsWith('tick')) tick();
-      const expected = await lint('.');
-      for (const target of [LUA, SOURCE])
-        expect(await lint(target)).toEqual(expected.filter(({ file }) => file === target));
-      seen.add(JSON.stringify(expected));
-    }
-  });
-  await fc.assert(property, { seed: Number(SEED), numRuns: 8 });
-  expect(seen.size).toBeGreaterThan(4);
-});
+it.each([
+  ['few', {}],
+  ['very many', CANDIDATES],
+])(
+  'gives a file the diagnostics that it gets when every file is read, under edits, renames and branch switches, with %s candidates',
+  async (_, files) => {
+    const seen = new Set<string>();
+    const property = fc.property(fc.array(step, { minLength: 12, maxLength: 12 }), async (steps) => {
+      const { at, write, tick, touch } = createProject(files);
+      for (const each of steps) {
+        if ('text' in each) write(each.place, each.text);
+        else if (each.kind === 'swap names') {
+          const moves = [
+            [each.place, 'moved'],
+            [each.other, each.place],
+            ['moved', each.other],
+          ] as const;
+          for (const [from, to] of moves) {
+            if (fs.existsSync(at(from))) fs.renameSync(at(from), at(to));
+            touch(to);
+          }
+        } else if (each.kind === 'switch branch') {
+          for (const path of FILLERS) touch(path);
+          tick();
+          for (const [i, path] of PLACES.entries()) write(path, each.texts[i]!);
+          fs.rmSync(at(each.absent));
+          write('tsconfig.json', aliasTo(each.alias));
+        } else if (each.kind === 'truncate the cache' && fs.existsSync(at(CACHE)))
+          fs.truncateSync(at(CACHE), 500);
+        if (each.kind.endsWith('tick')) tick();
+        const expected = await lint('.');
+        for (const target of [LUA, SOURCE])
+          expect(await lint(target)).toEqual(expected.filter(({ file }) => file === target));
+        seen.add(JSON.stringify(expected));
+      }
+    });
+    await fc.assert(property, { seed: Number(SEED), numRuns: 8 });
+    expect(seen.size).toBeGreaterThan(4);
+  },
+);
 
 it.each([
   ['a column', 'names', 'namer'],
-  ["a caller's summary", ' take ', ' tame '],
+  ["a caller's summary", '"./take"', '"./tame"'],
 ])('ignores a cache in which %s is damaged (%s)', async (_, intact, damaged) => {
   const { at } = createProject({ 'src/a.ts': callImport('./take') });
   await lint(SOURCE);
@@ -142,6 +154,12 @@ it.each([
 const EDITS = [
   { subject: 'a caller', files: {}, path: 'src/a.ts', text: callImport('./take') },
   { subject: 'a re-export', files: { 'src/a.ts': callJoined('./b') }, path: 'src/b.ts', text: REEXPORT },
+  {
+    subject: 'a loader among very many candidates',
+    files: { ...CANDIDATES, 'src/a.ts': callJoined('./b') },
+    path: 'src/b.ts',
+    text: "const path = '@/' + 'take'; export const { TAKE } = require(path);",
+  },
 ];
 
 describe.each(EDITS)('notices an edit of $subject', ({ files, path, text }) => {
@@ -184,9 +202,10 @@ describe.each(EDITS)('notices an edit of $subject', ({ files, path, text }) => {
 it.each([
   ['a new file resolves an import', './new', 'src/new.ts', REEXPORT],
   ['a new file hides the imported one', './c', 'src/c.ts', REEXPORT],
+  ['a TypeScript file hides the imported JavaScript', './old.js', 'src/old.ts', REEXPORT],
   ['an alias changes', '@/index', 'tsconfig.json', aliasTo('src/take')],
 ])('notices that %s', async (_, specifier, path, text) => {
-  const { write } = createProject({ 'src/a.ts': callJoined(specifier) });
+  const { write } = createProject({ 'src/a.ts': callJoined(specifier), 'src/old.js': EMPTY });
   expect(await lint(SOURCE)).toEqual([]);
   write(path, text);
   expect(await lint(SOURCE)).toMatchObject(MISSING);
@@ -222,6 +241,18 @@ it('finds both of two callers that share a re-export', async () => {
     'src/b.ts': "import { TAKE as OWN } from './take'; export const TAKE = OWN;",
   });
   expect(await lint(SOURCE)).toMatchObject(MISSING);
+});
+
+it("only summarises the candidates that can't reach the file, if there are very many", async () => {
+  const { reads } = createProject({
+    ...CANDIDATES,
+    'candidate/0.ts': "import { read } from '../src/b'; // ARGV",
+    'src/a.ts': callFile('../take.lua'),
+    'src/b.ts': 'export function read(path) { log(path); return readFileSync(path); }',
+  });
+  expect(await lint(LUA)).toMatchObject(MISSING);
+  const candidateReads = reads.mock.calls.filter(([path]) => String(path).includes('candidate'));
+  expect(candidateReads).toHaveLength(Object.keys(CANDIDATES).length);
 });
 
 it('only reads the related files from the second run on, in whichever directory it runs', async () => {

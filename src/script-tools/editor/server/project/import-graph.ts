@@ -5,12 +5,8 @@
 import { basename, dirname, resolve } from 'node:path';
 import { fileNameToPattern } from '../../../project/check/enclosing-project.ts';
 import { SourceModules } from '../../../project/embedded/source/source-file.ts';
+import { listSpecifiers } from '../../../project/embedded/source/specifier.ts';
 import type { EditorTextLookup } from '../../../project/file/read-text.ts';
-
-const IMPORT_PATTERN = /\b(?:from|import|require)\s*(?:\(\s*)?['"`]([^'"`\n]+)['"`]/g;
-/** In a file where a comment may stand between a keyword and its specifier, every string counts as one. */
-const COMMENTED_IMPORT_PATTERN = /\b(?:from|import|require)\s*(?:\(\s*)?\/[/*]/;
-const STRING_PATTERN = /['"`]([^'"`\n]+)(?=['"`])/g;
 
 /**
  * Returns the source at `path`, or the sources that name the Lua file there, those that import such a source, directly or
@@ -87,9 +83,7 @@ class ImportGraph {
   }
 
   #importsOf(path: string): readonly string[] {
-    const text = this.#sources.get(path) ?? '';
-    const pattern = COMMENTED_IMPORT_PATTERN.test(text) ? STRING_PATTERN : IMPORT_PATTERN;
-    return Array.from(text.matchAll(pattern), (match) => match[1]!);
+    return listSpecifiers(this.#sources.get(path) ?? '');
   }
 
   #resolve(importer: string, specifier: string): string | undefined {

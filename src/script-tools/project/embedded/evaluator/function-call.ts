@@ -18,14 +18,24 @@ const STRING_BUILDER_CLASS_PATTERN = /^String(?:Builder|Buffer)$/;
 const PASS_THROUGH_FUNCTIONS = /(?:dedent|indent|trim|lua|^String$|^freeze$|minif)/i;
 /** Functions that build a file path from a directory and names. */
 const PATH_FUNCTIONS = /^(?:join|resolve|URL|fileURLToPath)$/;
-const FILE_READ_FUNCTIONS = /^(?:readFileSync|readFile|readLua\w*|loadLua\w*)$/;
+export const FILE_READ_FUNCTIONS = /^(?:readFileSync|readFile|readLua\w*|loadLua\w*)$/;
+export const IMPORT_FUNCTIONS = /^(?:require|import)$/;
 const EVALUATED_FUNCTIONS = [
-  /^(?:require|import)$/,
+  IMPORT_FUNCTIONS,
   STRING_BUILDER_CLASS_PATTERN,
   PASS_THROUGH_FUNCTIONS,
   PATH_FUNCTIONS,
   FILE_READ_FUNCTIONS,
 ];
+
+/** Whether a source file names one of `FILE_READ_FUNCTIONS`. */
+export function mayReadFile(source: string): boolean {
+  // Every source is searched, and a pattern with a fixed start is the fastest.
+  return (
+    /adFile|adLua/.test(source) &&
+    (source.match(/\b(?:read|load)\w+/g) ?? []).some((word) => FILE_READ_FUNCTIONS.test(word))
+  );
+}
 
 export function evaluateCall(
   tokens: readonly Token[],
@@ -53,7 +63,7 @@ export function evaluateCall(
   }
   if (STRING_BUILDER_CLASS_PATTERN.test(name))
     return scope.evaluator.doubt(/\D/.test(toConstantString(first) ?? '') ? first : concatenate([]));
-  if (name === 'require' || name === 'import')
+  if (IMPORT_FUNCTIONS.test(name))
     return scope.evaluator.names.importFile(toConstantString(first), scope.sourceModule);
   // This is the `join` of an unknown array, and not that of a path.
   if (name === 'join' && !items.some((item) => /\w/.test(toConstantString(item) ?? ''))) return UNKNOWN;
@@ -83,9 +93,13 @@ export function evaluateCall(
  */
 function readFile(args: readonly Value[], scope: Scope): Value {
   const name = args.map(toConstantString).find((text) => text?.endsWith('.lua'));
-  return name === undefined
-    ? UNKNOWN
-    : scope.evaluator.names.importFile(name.startsWith('.') ? name : `./${name}`, scope.sourceModule);
+  if (name === undefined) return UNKNOWN;
+  const file = scope.evaluator.names.importFile(
+    name.startsWith('.') ? name : `./${name}`,
+    scope.sourceModule,
+  );
+  // Unlike an import, a read doesn't find a module such as take.lua.ts.
+  return file.kind === 'text' ? file : UNKNOWN;
 }
 
 /** Joins the constant segments at the end of a path, such as `lua/take.lua` in `join(__dirname, 'lua', 'take.lua')`. */

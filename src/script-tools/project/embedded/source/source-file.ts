@@ -12,12 +12,11 @@ import { ImportAliases } from './import-alias.ts';
 import { isJavaScriptFile } from './script-selector.ts';
 import { readTokens, type Token } from './token.ts';
 
-/**
- * A file with a script contains at least one of these words. We search for them before running the regular expression
- * below, because a plain search is ten times as fast.
- */
-const SCRIPT_KEYWORDS = ['redis', 'server', '#!lua', 'KEYS', 'ARGV'];
-const SCRIPT_HINT_PATTERN = /\b(?:redis|server)\s*\.\s*p?call\b|#!lua\b|\bKEYS\s*\[|\bARGV\b/;
+/** Matches `redis.call`. Starting from the rarer word is twice as fast, which counts because every source is searched. */
+const REDIS_CALL_PATTERN = /call\b(?<=\b(?:redis|server)\s*\.\s*p?call)/;
+/** We search for these words before running the regular expression below, because a plain search is ten times as fast. */
+const SCRIPT_KEYWORDS = ['#!lua', 'KEYS', 'ARGV'];
+const SCRIPT_HINT_PATTERN = /#!lua\b|\bKEYS\s*\[|\bARGV\b/;
 
 export class SourceModule {
   readonly file: SourceFile;
@@ -55,7 +54,8 @@ export class SourceModule {
   get mayHaveScript(): boolean {
     const { source } = this.file;
     this.#mayHaveScript ??=
-      SCRIPT_KEYWORDS.some((word) => source.includes(word)) && SCRIPT_HINT_PATTERN.test(source);
+      REDIS_CALL_PATTERN.test(source) ||
+      (SCRIPT_KEYWORDS.some((word) => source.includes(word)) && SCRIPT_HINT_PATTERN.test(source));
     return this.#mayHaveScript;
   }
 }
@@ -76,22 +76,31 @@ function indexWords(outermost: readonly Token[]): Map<string, TokenPosition[]> {
 /** The suffixes to try when resolving an import. */
 const IMPORT_SUFFIXES = ['', '.ts', '.tsx', '.js', '.mjs', '.cjs', '.mts', '.cts', '/index.ts', '/index.js'];
 
-/** Called for each import that is followed, before its file is read. `path` is undefined if there is no such file. */
-type ImportListener = (directory: string, specifier: string, path: string | undefined) => void;
+const EXTENSION_PATTERN = /\.\w+$/;
+
+/** Called for each import that is followed, before its file is read. */
+export type ImportListener = (directory: string, specifier: string) => void;
+
+interface ImportHooks {
+  /** Whether a file is known to exist, which saves asking the file system. */
+  readonly isKnownFile?: (path: string) => boolean;
+  readonly onImport?: ImportListener | undefined;
+}
 
 export class SourceModules {
   readonly #root: string;
   readonly #readEditorText: EditorTextLookup;
-  readonly #onImport: ImportListener | undefined;
+  readonly #hooks: ImportHooks;
   readonly #aliases: ImportAliases;
   /** Keyed by absolute path. If a file were loaded under two spellings, its strings would count as different fragments. */
   readonly #filesByPath = new Map<string, SourceModule | SourceFile | undefined>();
+  readonly #importsByDirectory = new Map<string, Map<string, string | undefined>>();
   readonly #resolvedPaths = new Map<string, string | undefined>();
 
   /** Paths are relative to `root`. `readEditorText` supplies the contents of files that are open in an editor. */
-  constructor(root: string, readEditorText: EditorTextLookup = () => undefined, onImport?: ImportListener) {
+  constructor(root: string, readEditorText: EditorTextLookup = () => undefined, hooks: ImportHooks = {}) {
     this.#root = root;
-    this.#onImport = onImport;
+    this.#hooks = hooks;
     this.#readEditorText = readEditorText;
     this.#aliases = new ImportAliases(root);
   }
@@ -111,13 +120,21 @@ export class SourceModules {
 
   /** Resolves an import to a source file, or to a Lua file as plain text. Installed packages are not searched. */
   resolveImport(from: Pick<SourceFile, 'path'>, name: string): SourceModule | SourceFile | undefined {
-    const path = this.resolveImportPath(dirname(from.path), name);
-    this.#onImport?.(dirname(from.path), name, path);
+    const directory = dirname(from.path);
+    this.#hooks.onImport?.(directory, name);
+    const path = this.resolveImportPath(directory, name);
     return path === undefined ? undefined : this.#loadFile(path);
   }
 
   /** Like `resolveImport`, but doesn't read the file. */
   resolveImportPath(directory: string, name: string): string | undefined {
+    let imports = this.#importsByDirectory.get(directory);
+    if (imports === undefined) this.#importsByDirectory.set(directory, (imports = new Map()));
+    if (!imports.has(name)) imports.set(name, this.#findImport(directory, name));
+    return imports.get(name);
+  }
+
+  #findImport(directory: string, name: string): string | undefined {
     if (name.startsWith('.')) return this.#resolvePathCached(join(directory, withoutQuery(name)));
     // Make the path absolute only if the importing file's path is, because editors know their files by absolute paths.
     return this.expandAlias(directory, name)
@@ -137,8 +154,7 @@ export class SourceModules {
   }
 
   #resolvePath(wanted: string): string | undefined {
-    // TypeScript files are imported with a .js extension.
-    const stem = wanted.replace(/\.([cm]?)js$/, '.$1ts');
+    const stem = toTypeScriptPath(wanted);
     for (const suffix of IMPORT_SUFFIXES)
       for (const each of stem === wanted ? [wanted] : [stem, wanted])
         if (this.#isFile(each + suffix)) return each + suffix;
@@ -146,10 +162,11 @@ export class SourceModules {
   }
 
   #isFile(path: string): boolean {
+    if (this.#hooks.isKnownFile?.(path) === true) return true;
     const absolute = resolve(this.#root, path);
     if (this.#filesByPath.has(absolute) || this.#readEditorText(path) !== undefined) return true;
     const stat = () => statSync(absolute, { throwIfNoEntry: false });
-    return /\.\w+$/.test(path) && tryOrUndefined(stat)?.isFile() === true;
+    return EXTENSION_PATTERN.test(path) && tryOrUndefined(stat)?.isFile() === true;
   }
 
   #loadFile(path: string): SourceModule | SourceFile | undefined {
@@ -167,6 +184,18 @@ export class SourceModules {
     this.#filesByPath.set(absolute, read);
     return read;
   }
+}
+
+/** Whether `path` is the first file that is tried for an import. Then nothing can redirect the import while that file exists. */
+export function isFirstChoice(directory: string, name: string, path: string): boolean {
+  if (!name.startsWith('.')) return false;
+  const stem = toTypeScriptPath(join(directory, withoutQuery(name)).replaceAll('\\', '/'));
+  return path === stem + IMPORT_SUFFIXES[EXTENSION_PATTERN.test(stem) ? 0 : 1];
+}
+
+/** TypeScript files are imported with a .js extension. */
+function toTypeScriptPath(path: string): string {
+  return path.replace(/\.([cm]?)js$/, '.$1ts');
 }
 
 function withoutQuery(specifier: string): string {
