@@ -165,6 +165,52 @@ it("checks a Lua file that doesn't mention Redis if a function is imported from 
   expect(await lint('lua', LUA)).toEqual([expect.stringContaining('unused-local')]);
 });
 
+it('gives Lua files that include each other the same diagnostics, whichever is named', async () => {
+  createProject({
+    'lua/a.lua': `--- @include "b"\nreturn redis.call('GET', key())`,
+    'lua/b.lua': `--- @include "a"\nlocal function key() return redis.call('GETT') end`,
+  });
+  for (const path of ['lua/a.lua', 'lua/b.lua'])
+    expect(await lint(path), path).toEqual(await lint('.', path));
+});
+
+it('checks a Lua file that is run directly, although other code concatenates it', async () => {
+  const read = READ(`'../${LUA}'`);
+  createProject({
+    ...caller(`${read} ${RUN}`),
+    'src/joined.ts': `${read} ${RUN_JOINED.replace('one', 'one, two')}`,
+  });
+  const expected = await lint('.', LUA);
+  expect(expected).toEqual([expect.stringContaining('src/app.ts:1 passes 1 argument')]);
+  expect(await lint(LUA)).toEqual(expected);
+});
+
+it('gives an included file the same diagnostics if code concatenates its includer', async () => {
+  createProject({
+    [LUA]: `--- @include "part"\nlocal count = redis.call('INCR', KEYS[1])`,
+    'lua/part.lua': "redis.call('SET', KEYS[1], count)",
+    ...caller(`${READ(`'../${LUA}'`)} ${RUN_JOINED}`),
+  });
+  expect(await lint('lua/part.lua')).toEqual(await lint('.', 'lua/part.lua'));
+});
+
+it.each([
+  ['a file', 'node_modules/workspace/index.ts'],
+  ['a directory', 'node_modules/workspace'],
+])('finds the callers of %s that is named through a symbolic link', async (_, selection) => {
+  createProject(caller(`import { TAKE } from '../pkg/take'; ${RUN}`));
+  const { diagnostics } = await lintProject([selection]);
+  expect(diagnostics).toMatchObject([{ file: 'node_modules/workspace/index.ts', rule: 'missing-argument' }]);
+});
+
+it("keeps the path through a symbolic link for a file that the project's listing lacks", async () => {
+  createProject({
+    '.store/own.ts': PROJECT[SOURCE]!,
+    ...caller(`import { TAKE } from '../linked/own'; ${RUN}`),
+  });
+  expect(await lint('linked/own.ts')).toEqual([expect.stringContaining('missing-argument')]);
+});
+
 it('names the same one of several callers', async () => {
   createProject({
     [SOURCE]: `${PROJECT[SOURCE]} ${RUN}`,
