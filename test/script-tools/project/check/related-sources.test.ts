@@ -65,7 +65,7 @@ const viaBarrel = (path: string, specifier: string): Files => ({
   ...caller(`import { TAKE } from "${specifier}"; ${RUN_JOINED}`),
 });
 
-/** Calls `load` in src/load.ts. */
+/** Calls `load` in src/load.ts. The argument mustn't be one string, which would reveal the file without the loader. */
 const viaLoader = (loader: string, argument: string): Files => ({
   'src/load.ts': loader,
   ...caller(`import { load } from './load'; const TAKE = load(${argument}); ${RUN_JOINED}`),
@@ -123,13 +123,13 @@ const CALLERS: readonly (readonly [string, string, Files])[] = [
     'const all = () => ({ read: (path) => readFileSync(path) }); export const load = all().read;',
     'class Files { static read = (path) => readFileSync(path); } export const load = Files.read;',
     'module.exports = { load: function (path) { return readFileSync /* x */ (path); } };',
-  ].map((loader) => [`\`${loader}\``, LUA, viaLoader(loader, `'../${LUA}'`)] as const),
+  ].map((loader) => [`\`${loader}\``, LUA, viaLoader(loader, "'../lua/rate' + '-take.lua'")] as const),
   [
     'a function in a skipped directory',
     SOURCE,
     {
       'build/load.ts': 'export const load = (path) => require(path).TAKE;',
-      ...viaLoader("export * from '../build/load';", "'../pkg/take'"),
+      ...viaLoader("export * from '../build/load';", "'../pkg/ta' + 'ke'"),
     },
   ],
 ];

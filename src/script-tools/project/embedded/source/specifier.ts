@@ -9,10 +9,9 @@ const AFTER_KEYWORD = String.raw`(?<=(?:from|import|require)${GAP}(?:\(${GAP})?.
 const BEFORE_PATH = String.raw`(?=[.@~#][^'"\n/]{0,500}/)`;
 /** Only the opening quote is consumed, because it may just be an apostrophe in a comment. */
 const SPECIFIER_PATTERN = new RegExp(`(['"\`])(?:${BEFORE_PATH}|${AFTER_KEYWORD})(?=(.*?)\\1)`, 'gm');
-const COMPUTED_IMPORT_PATTERN = new RegExp(
-  String.raw`\b(?:import|require)${GAP}\((?!\s*(?:[)?]|(['"\x60])[^'"\x60\\$\n]*\1\s*\)))`,
-  'm',
-);
+/** A comment after the keyword counts too, because skipping comments from each keyword could take quadratic time. */
+const COMPUTED_IMPORT_PATTERN =
+  /\b(?:import|require)\s*(?:\/[/*]|\((?!\s*(?:[)?]|(['"`])[^'"`\\$\n]*\1\s*\))))/;
 
 /** Returns the strings after `from`, `import` and `require`, and other strings that look like paths, such as `'./take.js'`. */
 export function listSpecifiers(source: string): readonly string[] {
