@@ -248,7 +248,7 @@ it("only summarises the candidates that can't reach the file, if there are very 
     ...CANDIDATES,
     'candidate/0.ts': "import { read } from '../src/b'; // ARGV",
     'src/a.ts': callFile('../take.lua'),
-    'src/b.ts': 'export function read(path) { log(path); return readFileSync(path); }',
+    'src/b.ts': "export { read } from './unrelated';",
   });
   expect(await lint(LUA)).toMatchObject(MISSING);
   const candidateReads = reads.mock.calls.filter(([path]) => String(path).includes('candidate'));

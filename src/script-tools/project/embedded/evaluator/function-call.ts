@@ -18,8 +18,8 @@ const STRING_BUILDER_CLASS_PATTERN = /^String(?:Builder|Buffer)$/;
 const PASS_THROUGH_FUNCTIONS = /(?:dedent|indent|trim|lua|^String$|^freeze$|minif)/i;
 /** Functions that build a file path from a directory and names. */
 const PATH_FUNCTIONS = /^(?:join|resolve|URL|fileURLToPath)$/;
-export const FILE_READ_FUNCTIONS = /^(?:readFileSync|readFile|readLua\w*|loadLua\w*)$/;
-export const IMPORT_FUNCTIONS = /^(?:require|import)$/;
+const FILE_READ_FUNCTIONS = /^(?:readFileSync|readFile|readLua\w*|loadLua\w*)$/;
+const IMPORT_FUNCTIONS = /^(?:require|import)$/;
 const EVALUATED_FUNCTIONS = [
   IMPORT_FUNCTIONS,
   STRING_BUILDER_CLASS_PATTERN,
