@@ -4,7 +4,7 @@ import { retainPackageFiles } from '../base/package-files.ts';
 import { runLauncher } from './lock/job/launcher.ts';
 import { runWatchdog } from './lock/job/watchdog-process.ts';
 import { createProgram } from './program.ts';
-import { handleClosedOutput, reportFatalError } from './terminal/output.ts';
+import { exitAfterOutput, handleClosedOutput, reportFatalError } from './terminal/output.ts';
 
 const subcommandName = process.argv[2] ?? '';
 const isServer = ['serve', 'cluster', 'sentinel', 'play'].includes(subcommandName);
@@ -16,4 +16,9 @@ else if (subcommandName === 'lock-launcher' && process.platform === 'win32')
   runLauncher(process.argv.slice(3)).catch(reportFatalError);
 // VS Code starts programs with `node -e 'require(…)'`, for which commander would otherwise guess a different argv
 // layout.
-else createProgram(process.argv.slice(2)).parseAsync(process.argv, { from: 'node' }).catch(reportFatalError);
+else
+  createProgram(process.argv.slice(2))
+    .parseAsync(process.argv, { from: 'node' })
+    // Commit hooks run the linter all the time, and it leaves nothing running.
+    .then(() => (subcommandName === 'lint' ? exitAfterOutput() : undefined))
+    .catch(reportFatalError);

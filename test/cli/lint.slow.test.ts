@@ -69,6 +69,18 @@ describe('tidelock lint', () => {
     expect(stdout.trimEnd().split('\n').at(-1)).toMatch(/^1 file: \d+ errors, \d+ warnings?$/);
   });
 
+  it.each([
+    ['stdout', '1', /^cannot write the output/],
+    ['stderr', '2', /^$/],
+  ])('exits with code 1 if it cannot write to %s', async (_, descriptor, message) => {
+    // The file is only open for reading.
+    const command = `"$0" "$1" lint --all "$2" ${descriptor}<"$2"`;
+    const exit = await captureOutput(
+      spawn('sh', ['-c', command, process.execPath, tidelock.path, at('deep/warn.lua')]),
+    ).waitForExit();
+    expect(exit).toMatchObject({ code: 1, stderr: expect.stringMatching(message) });
+  });
+
   it.concurrent('prints one line per diagnostic with --all, and exits with code 1 if any is an error', async () => {
     expect(await tidelock.run(['lint', '--all', at('bad.lua'), at('good.lua')])).toEqual({
       code: 1,
