@@ -1,9 +1,11 @@
 /**
  * Counts and finds bits in a byte array, numbering them from the most significant bit of each byte. Long values are
- * processed as 32-bit words, four words at a time, which is six times faster.
+ * processed as 32-bit words or larger blocks, which is many times faster.
  */
 
 const WORD_BYTES = 4;
+/** Long enough for a native comparison to pay for its call. */
+const BLOCK_BYTES = 8192;
 
 /** Counts the set bits from bit `first` to bit `last`, inclusive. */
 export function countBits(bytes: Uint8Array, first: number, last: number): number {
@@ -104,21 +106,21 @@ function bitwiseMajority(a: number, b: number, c: number): number {
 /** Returns the index of the first byte from `start` that differs from `filler`, or `end` if there is none. */
 function skipBytes(bytes: Uint8Array, filler: number, start: number, end: number): number {
   let at = start;
+  while (at + BLOCK_BYTES < end && bytes[at] === filler && isUniformBlock(bytes, at)) at += BLOCK_BYTES;
   for (; at < end && !isAligned(bytes, at); at++) if (bytes[at] !== filler) return at;
   const words = wordsOf(bytes, at, end);
   const full = filler === 0 ? 0 : -1;
   let same = 0;
-  const last = words.length - 4;
-  while (same <= last && differingBits(words, same, full) === 0) same += 4;
   while (same < words.length && words[same] === full) same++;
   at += same * WORD_BYTES;
   while (at < end && bytes[at] === filler) at++;
   return at;
 }
 
-/** Returns the bits in which any of the four words starting at `at` differs from `full`. */
-function differingBits(words: Int32Array, at: number, full: number): number {
-  return (words[at]! ^ full) | (words[at + 1]! ^ full) | (words[at + 2]! ^ full) | (words[at + 3]! ^ full);
+/** Whether all bytes of a block are equal, in which case it doesn't change when it is shifted by one byte. */
+function isUniformBlock(bytes: Uint8Array, at: number): boolean {
+  const end = at + BLOCK_BYTES;
+  return Buffer.compare(bytes.subarray(at, end - 1), bytes.subarray(at + 1, end)) === 0;
 }
 
 function isAligned(bytes: Uint8Array, position: number): boolean {

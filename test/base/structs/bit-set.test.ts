@@ -37,3 +37,17 @@ it('counts and finds bits like a naive bit-by-bit implementation', async () => {
     { numRuns: 2000 },
   );
 });
+
+it.each([0, 1] as const)('finds a lone %d at the edges of long blocks, but not beyond the range', (bit) => {
+  const length = 3 * 8192 + 5;
+  const filler = bit === 1 ? 0 : 0xff;
+  for (const edge of [3, 8192, 2 * 8192, 3 * 8192])
+    for (let at = edge - 3; at <= edge + 3; at++) {
+      const content = new Uint8Array(length).fill(filler);
+      content[at] = filler ^ 0x10;
+      assert.equal(findBit(content, bit, 0, length * 8 - 1), at * 8 + 3);
+      assert.equal(findBit(content, bit, 0, at * 8 + 2), -1);
+      // The rest is uniform too, but of another byte.
+      assert.equal(findBit(content.fill(filler ^ 0x10, at), bit, 0, length * 8 - 1), at * 8 + 3);
+    }
+});
