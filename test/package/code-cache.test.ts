@@ -1,7 +1,9 @@
 /** The package's V8 code cache is shared between processes if the program opts in, and never breaks one. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readdirSync, readFileSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Redis } from 'ioredis';
 import { beforeEach, expect, it } from 'vitest';
 import { createTemporaryDirectory } from '../support/temporary-directory.ts';
 import { APP, tool, write } from './run.ts';
@@ -96,6 +98,34 @@ it.each([
   run(PROGRAM, others);
   expect(listCacheFiles()).toHaveLength(2 * plain.length);
   expect(contents()).toEqual(whole);
+});
+
+it("a program that changes V8's flags doesn't overwrite the V8 code cache with code that others reject", () => {
+  run();
+  const contents = () => listCacheFiles().map((path) => readFileSync(path, 'latin1'));
+  const before = contents();
+  expect(run(`${PROGRAM} require('node:v8').setFlagsFromString('--expose-gc');`)).toBe('value');
+  expect(contents()).toEqual(before);
+});
+
+it("`tidelock serve` uses the V8 code cache, although it changes V8's flags", async () => {
+  const cli = join(APP, 'node_modules/tidelock/dist/cli.js');
+  const env = { ...process.env, NODE_COMPILE_CACHE: directory };
+  for (let start = 0; start < 6; start++) {
+    const server = spawn(process.execPath, [cli, 'serve', '--port', '0', '--save', ''], { env });
+    let output = '';
+    for await (const chunk of server.stdout.iterator({ destroyOnReturn: false }))
+      if (/Ready to accept.*:\d+\n/.test((output += chunk))) break;
+    const client = new Redis(Number(/Ready to accept.*:(\d+)/.exec(output)![1]));
+    // Makes the young generation grow to its limit, at which the server changes a flag.
+    await client.eval("for i = 1, 1e5 do redis.call('SET', i, i .. ' is a number') end", 0);
+    await client.quit();
+    server.kill();
+    await once(server, 'exit');
+  }
+  // A process that rejects a file starts its count of writers again.
+  const engineFiles = listCacheFiles().filter((path) => /[/\\]engine-\w+$/.test(path));
+  expect(engineFiles.map((path) => readFileSync(path).at(-1)! > 1)).toEqual([true]);
 });
 
 it("the V8 code cache is replaced when the package is reinstalled, so its directory doesn't grow", () => {

@@ -52,10 +52,9 @@ function cacheIn(parent) {
   // Don't use the cache in a bundle, or in a separate realm such as the one that Jest creates for each test file. In
   // such a realm, `runInThisContext` would run the package outside the test's realm.
   if (IS_IN_BUNDLE || runInThisContext('globalThis') !== globalThis) return undefined;
-  const directory = join(
-    resolve(parent),
-    `tidelock-${process.version}-${process.arch}-${compilerFingerprint()}`,
-  );
+  const prefix = join(resolve(parent), `tidelock-${process.version}-${process.arch}`);
+  const findDirectory = () => `${prefix}-${compilerFingerprint()}`;
+  let directory = findDirectory();
   /**
    * Identifies this installation. Each copy of the package gets its own cache files, and an upgrade overwrites them.
    */
@@ -68,6 +67,8 @@ function cacheIn(parent) {
 
   function write() {
     try {
+      // If V8's flags have changed, other processes would reject the code.
+      if (unwritten.length === 0 || findDirectory() !== directory) return;
       createDirectory(directory);
       for (const each of unwritten) replace(each);
     } catch {
@@ -97,16 +98,8 @@ function cacheIn(parent) {
 
   /** Runs one of the package's files and returns its exports, or undefined if the file can't be read. */
   function run(file) {
-    const filename = join(__dirname, `${file}.cjs`);
-    let text;
-    let source;
-    try {
-      text = readFileSync(filename, 'utf8');
-      // Include the modification time, in case the installed file has been patched.
-      source = hashOf(`${DIGEST[file]} ${statSync(filename).mtimeMs}`);
-    } catch {
-      return undefined;
-    }
+    const { filename, text, source } = readPackageFile(file) ?? {};
+    if (text === undefined) return undefined;
     const path = join(directory, `${file}-${place}`);
     const { compiled, writers } = read(path, source);
     const columnOffset = -HEAD.length;
@@ -119,7 +112,26 @@ function cacheIn(parent) {
     return exported;
   }
 
-  return { run };
+  /** Code only fits the flags under which it was cached, so this writes the cache first, and then continues in another. */
+  function changeFlags(change) {
+    finish();
+    change();
+    directory = findDirectory();
+  }
+
+  return { run, changeFlags };
+}
+
+/** Returns a file's text and the hash that identifies it, or undefined if it can't be read. */
+function readPackageFile(file) {
+  const filename = join(__dirname, `${file}.cjs`);
+  try {
+    const text = readFileSync(filename, 'utf8');
+    // Include the modification time, in case the installed file has been patched.
+    return { filename, text, source: hashOf(`${DIGEST[file]} ${statSync(filename).mtimeMs}`) };
+  } catch {
+    return undefined;
+  }
 }
 
 /**

@@ -169,4 +169,7 @@ load.keepCode = () => {
   codeCache = findCache() ?? require('./code-cache.cjs').cacheBesidePackages() ?? null;
 };
 
+/** Calls a function that changes V8's flags, and keeps the code cache usable. */
+load.changeFlags = (change) => (codeCache ? codeCache.changeFlags(change) : change());
+
 module.exports = load;

@@ -5,6 +5,7 @@
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { changeV8Flags } from '../../base/package-files.ts';
 
 /** The limit for one semi-space while there is little data. V8 doubles it past this, to about 4 MiB. */
 const MIN_LIMIT_BYTES = 3.5 * 2 ** 20;
@@ -24,6 +25,6 @@ export function limitYoungGeneration(): void {
     const wanted = capacityOf('new_space') < limit ? 2 : 1;
     if (wanted === growthFactor) return;
     growthFactor = wanted;
-    setFlagsFromString(`--semi-space-growth-factor=${growthFactor}`);
+    changeV8Flags(() => setFlagsFromString(`--semi-space-growth-factor=${growthFactor}`));
   }).observe({ entryTypes: ['gc'] });
 }
