@@ -20,7 +20,7 @@ import { tryOrUndefined } from '../../base/error.ts';
 const OWNER_ONLY_MODE = 0o600;
 
 /**
- * Keeps the old file's permissions, and its owner if this process may. If the path is a symlink, replaces its target.
+ * Keeps the old file's permissions, and its owner and group if this process may. If the path is a symlink, replaces its target.
  * @throws Error from node:fs
  */
 export function replaceFile(path: string, content: ByteString): void {
@@ -45,9 +45,11 @@ export function replaceFile(path: string, content: ByteString): void {
 
 /** Otherwise a file that root saves would belong to root, and the umask would take away its group's access. */
 function copyAccess({ uid, gid, mode }: Stats, file: number): void {
-  // Only root can give a file away, and some file systems have no owners. The mode is then no wider than the umask allows.
+  // Only root can give a file away, and some file systems have no owners.
+  tryOrUndefined(() => fchownSync(file, uid, -1));
+  // If the file stays in another group, the umask still limits that group's access.
   tryOrUndefined(() => {
-    fchownSync(file, uid, gid);
+    fchownSync(file, -1, gid);
     fchmodSync(file, mode);
   });
 }

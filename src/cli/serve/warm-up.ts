@@ -2,6 +2,7 @@
  * Warms up the Lua runtime before the user's first script arrives. V8 compiles each function on its first call, and a
  * script needs many of them. A first script of 100 lines takes about 20 ms without this, and a third of that with it.
  */
+import { tryOrUndefined } from '../../base/error.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import { isRunningUnderTool } from '../../embedded/engine/option/environment.ts';
 
@@ -49,7 +50,8 @@ export function warmUp(): void {
       void engine.close();
       return;
     }
-    engine.eval(script, ['key'], ['100']);
+    // If clients have already filled the heap, the script fails with OOM, which must not stop the server.
+    tryOrUndefined(() => engine.eval(script, ['key'], ['100']));
     setTimeout(runNext, WARM_UP_PAUSE_MS).unref();
   };
   setTimeout(runNext, WARM_UP_PAUSE_MS).unref();

@@ -17,3 +17,13 @@ it('warmUp runs a few sample Lua scripts in the background, one per timer tick, 
   vi.runAllTimers();
   expect(run.mock.results.map(({ value }) => value)).toEqual([null, [99, 1, 2], expect.any(Array)]);
 });
+
+it("warmUp doesn't throw if a script fails, as it does when the heap is full", () => {
+  vi.useFakeTimers();
+  const run = vi.spyOn(Engine.prototype, 'eval').mockImplementation(() => {
+    throw new Error('OOM');
+  });
+  warmUp();
+  vi.runAllTimers();
+  expect(run).toHaveBeenCalledTimes(3);
+});
