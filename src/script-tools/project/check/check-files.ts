@@ -1,6 +1,6 @@
 /** Lints Lua files and the scripts embedded in source files, and maps each diagnostic to its file. */
-import { readFileSync, realpathSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { type ByteString, bytes, fromBuffer, toText } from '../../../base/bytes.ts';
 import { tryOrUndefined } from '../../../base/error.ts';
 import { decodeSource, rejectNul } from '../../../base/file/decode.ts';
@@ -72,10 +72,9 @@ export interface CheckOptions {
  * Reports the diagnostics of `files`, and of the files that their scripts include. How a file was selected only decides
  * whether it is reported, never what its diagnostics are.
  */
-export function checkFiles(selected: readonly FoundFile[], options: CheckOptions): CheckResult {
+export function checkFiles(files: readonly FoundFile[], options: CheckOptions): CheckResult {
   const { enclosingProject, readEditorText = () => undefined } = options;
   const { luaFiles: luaPaths = [], sources: sourcePaths = [] } = enclosingProject?.listFiles() ?? {};
-  const files = followLinks(selected, () => [...luaPaths, ...sourcePaths], readEditorText);
   const selection = new SelectedFiles(files);
   const isOther = (path: string): boolean => !selection.has(path);
   const read = readFiles([...files.map(({ path }) => path), ...luaPaths.filter(isOther)], options);
@@ -118,32 +117,6 @@ export function checkFiles(selected: readonly FoundFile[], options: CheckOptions
   return needsProject ? checkContents(withSources(sourcePaths), selection, options) : result;
 }
 
-interface SelectedFile extends FoundFile {
-  /** The path that diagnostics show, if it isn't `path`. */
-  readonly shownPath?: string;
-}
-
-/** Replaces each path through a symbolic link with the one under which the project lists that file, and its callers find it. */
-function followLinks(
-  files: readonly FoundFile[],
-  listPaths: () => readonly string[],
-  readEditorText: EditorTextLookup,
-): readonly SelectedFile[] {
-  const realPaths = new Map<string, string>();
-  const toRealPath = (path: string): string => {
-    if (!realPaths.has(path)) realPaths.set(path, tryOrUndefined(() => realpathSync(path)) ?? resolve(path));
-    return realPaths.get(path)!;
-  };
-  let listed: ReadonlyMap<string, string> | undefined;
-  return files.map((file) => {
-    // A search skips links, so only the directory of a file that it found can be one.
-    const linkable = file.isNamedExplicitly ? file.path : dirname(file.path);
-    if (toRealPath(linkable) === resolve(linkable) || readEditorText(file.path) !== undefined) return file;
-    listed ??= new Map(listPaths().map((path) => [resolve(path), path]));
-    return { ...file, path: listed.get(toRealPath(file.path)) ?? file.path, shownPath: file.path };
-  });
-}
-
 function sortByAbsolutePath<Value>(entries: readonly (readonly [path: string, Value])[]) {
   return entries
     .map((entry) => ({ entry, key: resolve(entry[0]).replaceAll('\\', '/') }))
@@ -153,13 +126,13 @@ function sortByAbsolutePath<Value>(entries: readonly (readonly [path: string, Va
 
 /** The files that the user selected, whichever way their paths are spelled. */
 class SelectedFiles {
-  readonly #files: ReadonlyMap<string, SelectedFile>;
+  readonly #files: ReadonlyMap<string, FoundFile>;
 
-  constructor(files: readonly SelectedFile[]) {
+  constructor(files: readonly FoundFile[]) {
     this.#files = new Map(files.map((file) => [resolve(displayPath(file.path)), file]));
   }
 
-  get(path: string): SelectedFile | undefined {
+  get(path: string): FoundFile | undefined {
     return this.#files.get(resolve(displayPath(path)));
   }
 
@@ -210,8 +183,8 @@ function checkContents(
       .map((path) => resolve(displayPath(path))),
   );
   const shown = diagnostics.flatMap((each) => {
-    const file = selection.get(each.file);
-    if (file !== undefined) return { ...each, file: file.shownPath ?? displayPath(file.path) };
+    const file = selection.get(each.file)?.path;
+    if (file !== undefined) return { ...each, file: displayPath(file) };
     // Scripts that weren't linted may use the variables of a shared file.
     return reported.has(resolve(each.file)) && each.rule !== 'unused-local' ? each : [];
   });
@@ -273,10 +246,7 @@ function lintLuaFiles(
   // An included file is linted as part of the scripts that include it, where the names it uses are defined. If none of
   // them can be checked, it is linted alone. Includers come first, because they include more files than their parts do.
   // Files that include each other tie, and the selection mustn't decide which of them is the script.
-  // A file that the application also runs as it is must work without the strings that other code joins to it.
-  const parts = new Set(
-    [...checkedFiles].filter((path) => usageOf(path) !== 'run').map((path) => resolve(path)),
-  );
+  const parts = new Set([...checkedFiles].map((path) => resolve(path)));
   const byFile = new Map<string, readonly FileDiagnostic[]>();
   for (const [file, script] of sortByAbsolutePath(scripts).sort(
     ([, a], [, b]) => b.includedFiles.size - a.includedFiles.size,

@@ -8,7 +8,7 @@
  */
 import { resolve } from 'node:path';
 import { mayContainScript, selectScriptSpecifiers } from '../embedded/read-source-files.ts';
-import { toImportName } from '../embedded/source/specifier.ts';
+import { listImportNames } from '../embedded/source/specifier.ts';
 import { ImportTracer } from './import-tracer.ts';
 import type { Trace } from './source-cache.ts';
 import { type ProjectSources, SourceIndex } from './source-index.ts';
@@ -50,7 +50,7 @@ function selectCandidates(
   scripts: readonly string[],
   index: SourceIndex,
 ): ReadonlyMap<string, readonly string[]> {
-  const importNames = new Set(scripts.map((name) => toImportName(resolve(index.toPath(name)))).sort());
+  const importNames = new Set(scripts.flatMap((name) => listImportNames(resolve(index.toPath(name)))).sort());
   return index.cache.select(`importers of ${[...importNames].join('/')}`, ({ traits, specifiers }) => {
     if (traits.includes('script') || traits.includes('luaPath')) return [];
     const found = selectScriptSpecifiers(specifiers, importNames);

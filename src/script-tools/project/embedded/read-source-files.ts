@@ -7,7 +7,7 @@ import { createScriptFinder } from './script-candidate.ts';
 import { SourceFile } from './source/file-position.ts';
 import { isSourceFile } from './source/script-selector.ts';
 import { SourceModule, type SourceModules } from './source/source-file.ts';
-import { listSpecifiers, toImportName } from './source/specifier.ts';
+import { listImportNames, listSpecifiers, toImportName } from './source/specifier.ts';
 
 /** The limit for a source file that contains Lua. Its tokens take about 70 times its size in memory. */
 const MAX_SOURCE_MB = 5;
@@ -63,7 +63,9 @@ export function readEmbeddedAndImportedScripts(
   );
   const withScripts = read.filter((sourceModule) => sourceModule.mayHaveScript);
   const importNames = new Set(
-    [...scriptPaths, ...withScripts.map(({ file }) => file.path)].map((path) => toImportName(resolve(path))),
+    [...scriptPaths, ...withScripts.map(({ file }) => file.path)].flatMap((path) =>
+      listImportNames(resolve(path)),
+    ),
   );
   const isUser = ({ file }: SourceModule): boolean =>
     mayReadLuaFile(file.source) ||

@@ -174,14 +174,15 @@ it('gives Lua files that include each other the same diagnostics, whichever is n
     expect(await lint(path), path).toEqual(await lint('.', path));
 });
 
-it('checks a Lua file that is run directly, although other code concatenates it', async () => {
+it('gives a Lua file the same diagnostics if one caller concatenates it and another runs it directly', async () => {
   const read = READ(`'../${LUA}'`);
   createProject({
+    [LUA]: "return redis.call('GETT', helper(KEYS[1]))",
     ...caller(`${read} ${RUN}`),
-    'src/joined.ts': `${read} ${RUN_JOINED.replace('one', 'one, two')}`,
+    'src/joined.ts': `${read} redis.eval('local function helper(key) return key end ' + TAKE, 1, key);`,
   });
   const expected = await lint('.', LUA);
-  expect(expected).toEqual([expect.stringContaining('src/app.ts:1 passes 1 argument')]);
+  expect(expected).toEqual([expect.stringContaining('unknown-command')]);
   expect(await lint(LUA)).toEqual(expected);
 });
 
@@ -195,12 +196,23 @@ it('gives an included file the same diagnostics if code concatenates its include
 });
 
 it.each([
-  ['a file', 'node_modules/workspace/index.ts'],
-  ['a directory', 'node_modules/workspace'],
-])('finds the callers of %s that is named through a symbolic link', async (_, selection) => {
-  createProject(caller(`import { TAKE } from '../pkg/take'; ${RUN}`));
-  const { diagnostics } = await lintProject([selection]);
-  expect(diagnostics).toMatchObject([{ file: 'node_modules/workspace/index.ts', rule: 'missing-argument' }]);
+  ['src/index.server.ts', './index.server'],
+  ['src/search/index/index.ts', './search/index'],
+  ['src/index.ts', './index.js'],
+])('finds the caller that imports %s as %s', async (path, specifier) => {
+  createProject({ [path]: PROJECT[SOURCE]!, ...caller(`import { TAKE } from '${specifier}'; ${RUN}`) });
+  const expected = await lint('.', path);
+  expect(expected).toEqual([expect.stringContaining('missing-argument')]);
+  expect(await lint(path)).toEqual(expected);
+});
+
+it('finds a caller beside a source file that starts with millions of comments', async () => {
+  createProject({
+    'src/big.js': `${'//\n'.repeat(3e6)}'use strict';`,
+    ...caller(`import { TAKE } from ${' '.repeat(1000)}'workspace'; ${RUN_JOINED}`),
+    ...SETUPS['no cache'],
+  });
+  expect(await lint(SOURCE)).toEqual([expect.stringContaining('missing-argument')]);
 });
 
 it("keeps the path through a symbolic link for a file that the project's listing lacks", async () => {

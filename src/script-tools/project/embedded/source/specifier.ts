@@ -2,10 +2,14 @@
  * Finds a source file's import specifiers by text patterns, which is many times as fast as tokenising it. The patterns also
  * match comments and strings, so they may report too much, but they must never miss an import that the evaluator follows.
  */
+import { basename, dirname } from 'node:path';
 
-/** White space and comments. */
-const GAP = String.raw`(?:\s|//.*$|/\*[^*]*\*+(?:[^/*][^*]*\*+)*/)*`;
-const AFTER_KEYWORD = String.raw`(?<=(?:from|import|require)${GAP}(?:\(${GAP})?.)`;
+/** A space or a line comment. */
+const GAP_ITEM = String.raw`(?:\s|//.*$)`;
+const MAX_GAP_ITEMS = 500;
+const GAP = `${GAP_ITEM}{0,${MAX_GAP_ITEMS}}`;
+/** A block comment or a longer gap counts as if a keyword came before it, because skipping megabytes would overflow the stack. */
+const AFTER_KEYWORD = String.raw`(?<=(?:(?:from|import|require|\*/)${GAP}|${GAP_ITEM}{${MAX_GAP_ITEMS}})(?:\(${GAP})?.)`;
 const BEFORE_PATH = String.raw`(?=[.@~#][^'"\n/]{0,500}/)`;
 /** Only the opening quote is consumed, because it may just be an apostrophe in a comment. */
 const SPECIFIER_PATTERN = new RegExp(`(['"\`])(?:${BEFORE_PATH}|${AFTER_KEYWORD})(?=(.*?)\\1)`, 'gm');
@@ -23,8 +27,14 @@ export function mayComputeSpecifier(source: string): boolean {
   return COMPUTED_IMPORT_PATTERN.test(source);
 }
 
-/** Returns the name that a specifier shares with the absolute path of its file: `user` for `../user.service/index.js`. */
+/** Returns the last name in a path, up to its first dot: `user` for `../user.service.js`. */
 export function toImportName(path: string): string {
-  const file = path.replace(/[\\/]index(?:\.\w+)?$/, '');
-  return file.slice(Math.max(file.lastIndexOf('/'), file.lastIndexOf('\\')) + 1).split('.', 1)[0]!;
+  return basename(path).split('.', 1)[0]!;
+}
+
+/** Returns every result that `toImportName` can have for a specifier of the file at this absolute path. */
+export function listImportNames(path: string): readonly string[] {
+  const name = toImportName(path);
+  // The empty name is that of `.` and `..`.
+  return name === 'index' ? [name, toImportName(dirname(path)), ''] : [name];
 }
