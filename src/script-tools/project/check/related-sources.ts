@@ -6,9 +6,8 @@
  * check, but recording it means evaluating the file. So if there is no cache, or very many candidates lack a trace,
  * specifier-graph.ts rules out most of them first. That resolves most of the project's imports, in every such run.
  */
-import { resolve } from 'node:path';
 import { mayContainScript, selectScriptSpecifiers } from '../embedded/read-source-files.ts';
-import { listImportNames } from '../embedded/source/specifier.ts';
+import { collectImportNames } from '../embedded/source/specifier.ts';
 import { ImportTracer } from './import-tracer.ts';
 import type { Trace } from './source-cache.ts';
 import { type ProjectSources, SourceIndex } from './source-index.ts';
@@ -50,8 +49,8 @@ function selectCandidates(
   scripts: readonly string[],
   index: SourceIndex,
 ): ReadonlyMap<string, readonly string[]> {
-  const importNames = new Set(scripts.flatMap((name) => listImportNames(resolve(index.toPath(name)))).sort());
-  return index.cache.select(`importers of ${[...importNames].join('/')}`, ({ traits, specifiers }) => {
+  const importNames = collectImportNames(scripts.map((name) => index.toPath(name)));
+  return index.cache.select(`importers of ${[...importNames].sort().join('/')}`, ({ traits, specifiers }) => {
     if (traits.includes('script') || traits.includes('luaPath')) return [];
     const found = selectScriptSpecifiers(specifiers, importNames);
     return found.length > 0 ? found : undefined;

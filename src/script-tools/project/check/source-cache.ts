@@ -117,16 +117,13 @@ export class SourceCache<Summary> {
    * Returns the files for whose summary `pick` returns a value. If the last run used the same key, only changed files are tested.
    * @param key must differ whenever `pick` could return something else for the same text
    */
-  select<Value>(
-    key: string,
-    pick: (summary: Summary, name: string) => Value | undefined,
-  ): ReadonlyMap<string, Value> {
+  select<Value>(key: string, pick: (summary: Summary) => Value | undefined): ReadonlyMap<string, Value> {
     const stored = this.#stored.selections.get(key) as ReadonlyMap<string, Value> | undefined;
     const isUnchanged = ([name]: [string, Value]) => this.has(name) && !this.#newSummaries.has(name);
     const selected = new Map(stored?.entries().filter(isUnchanged));
     for (const name of stored === undefined ? this.#project.names : this.#newSummaries.keys()) {
       const summary = this.getSummary(name);
-      const value = summary === undefined ? undefined : pick(summary, name);
+      const value = summary === undefined ? undefined : pick(summary);
       if (value !== undefined) selected.set(name, value);
     }
     this.#selections.set(key, selected);

@@ -1,5 +1,4 @@
 /** Reads the scripts that are embedded in the strings of source files. */
-import { resolve } from 'node:path';
 import { checkSize } from '../../../base/file/read-limited.ts';
 import { explainFailure } from '../file/read-text.ts';
 import { collectEmbeddedScripts, type EmbeddedScript } from './embedded-script.ts';
@@ -7,7 +6,7 @@ import { createScriptFinder } from './script-candidate.ts';
 import { SourceFile } from './source/file-position.ts';
 import { isSourceFile } from './source/script-selector.ts';
 import { SourceModule, type SourceModules } from './source/source-file.ts';
-import { listImportNames, listSpecifiers, toImportName } from './source/specifier.ts';
+import { collectImportNames, listSpecifiers, toImportName } from './source/specifier.ts';
 
 /** The limit for a source file that contains Lua. Its tokens take about 70 times its size in memory. */
 const MAX_SOURCE_MB = 5;
@@ -62,11 +61,7 @@ export function readEmbeddedAndImportedScripts(
     sourceModules.add(path, source, isSourceFile(path) ? undefined : language),
   );
   const withScripts = read.filter((sourceModule) => sourceModule.mayHaveScript);
-  const importNames = new Set(
-    [...scriptPaths, ...withScripts.map(({ file }) => file.path)].flatMap((path) =>
-      listImportNames(resolve(path)),
-    ),
-  );
+  const importNames = collectImportNames([...scriptPaths, ...withScripts.map(({ file }) => file.path)]);
   const isUser = ({ file }: SourceModule): boolean =>
     mayReadLuaFile(file.source) ||
     importsScript(file, selectScriptSpecifiers(listSpecifiers(file.source), importNames), sourceModules);

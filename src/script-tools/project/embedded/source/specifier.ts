@@ -2,7 +2,7 @@
  * Finds a source file's import specifiers by text patterns, which is many times as fast as tokenising it. The patterns also
  * match comments and strings, so they may report too much, but they must never miss an import that the evaluator follows.
  */
-import { basename, dirname } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 
 /** A space or a line comment. */
 const GAP_ITEM = String.raw`(?:\s|//.*$)`;
@@ -32,9 +32,13 @@ export function toImportName(path: string): string {
   return basename(path).split('.', 1)[0]!;
 }
 
-/** Returns every result that `toImportName` can have for a specifier of the file at this absolute path. */
-export function listImportNames(path: string): readonly string[] {
-  const name = toImportName(path);
-  // The empty name is that of `.` and `..`.
-  return name === 'index' ? [name, toImportName(dirname(path)), ''] : [name];
+/** Returns every result that `toImportName` can have for a specifier of one of these files. */
+export function collectImportNames(paths: readonly string[]): ReadonlySet<string> {
+  return new Set(
+    paths.flatMap((path) => {
+      const name = toImportName(path);
+      // The empty name is that of `.` and `..`.
+      return name === 'index' ? [name, toImportName(dirname(resolve(path))), ''] : [name];
+    }),
+  );
 }
