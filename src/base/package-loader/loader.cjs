@@ -79,7 +79,7 @@ function createJestReader() {
     name === 'node:module' ? jestModule : (getBuiltinModule(name) ?? require(name));
   const { readFileSync } = requireAnyTime('node:fs');
   return (file) => {
-    const filename = __filename.replace(/loader(?=\.cjs$)/, file);
+    const filename = pathOf(file);
     const text = `${readFileSync(filename, 'utf8')}\n//# sourceURL=${filename.replaceAll(' ', '%20')}`;
     const exported = {};
     new Function('exports', 'require', '__filename', 'jest', text)(exported, requireAnyTime, filename, jest);
@@ -87,8 +87,9 @@ function createJestReader() {
   };
 }
 
+/** Avoids `path.join`, which would double the time of `retainFiles`. */
 function pathOf(file) {
-  return require('node:path').join(__dirname, `${file}.cjs`);
+  return `${__filename.slice(0, -'loader.cjs'.length)}${file}.cjs`;
 }
 
 /** Returns a string that changes whenever the file is written or replaced. Throws if the file doesn't exist. */
