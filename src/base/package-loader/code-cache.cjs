@@ -17,7 +17,7 @@ const {
   statSync,
   writeFileSync,
 } = require('node:fs');
-const { basename, join, resolve } = require('node:path');
+const { basename, join, resolve, sep } = require('node:path');
 const { runInThisContext, Script } = require('node:vm');
 
 /**
@@ -100,7 +100,8 @@ function cacheIn(parent) {
   function run(file) {
     const { filename, text, source } = readPackageFile(file) ?? {};
     if (text === undefined) return undefined;
-    const path = join(directory, `${file}-${place}`);
+    // With `path.join` for each file, a short process would spend several milliseconds on optimising that function.
+    const path = `${directory}${sep}${file}-${place}`;
     const { compiled, writers } = read(path, source);
     const columnOffset = -HEAD.length;
     const script = new Script(`${HEAD}${text}\n})`, { filename, columnOffset, cachedData: compiled });
@@ -124,7 +125,7 @@ function cacheIn(parent) {
 
 /** Returns a file's text and the hash that identifies it, or undefined if it can't be read. */
 function readPackageFile(file) {
-  const filename = join(__dirname, `${file}.cjs`);
+  const filename = `${__dirname}${sep}${file}.cjs`;
   try {
     const text = readFileSync(filename, 'utf8');
     // Include the modification time, in case the installed file has been patched.
