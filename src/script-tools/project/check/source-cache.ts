@@ -18,7 +18,6 @@ import {
 } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { crc32 } from 'node:zlib';
 import { tryOrUndefined } from '../../../base/error.ts';
 import { VERSION } from '../../../base/package-version.ts';
 
@@ -166,7 +165,7 @@ export class SourceCache<Summary> {
       traces: new Map([...this.#stored.traces].filter(([name]) => this.has(name))),
     } satisfies Contents);
     const checksum = Buffer.alloc(CHECKSUM_BYTES);
-    checksum.writeUInt32LE(crc32(content));
+    checksum.writeInt32LE(computeChecksum(content));
     this.#writeTemporary(Buffer.concat([checksum, content]), (path) => renameSync(path, this.#file));
   }
 
@@ -234,13 +233,24 @@ function indexNames(names: readonly string[]): ReadonlyMap<string, number> {
   return rowByName;
 }
 
+/** A multiplicative hash of all words. Loading node:zlib for its CRC would add a tenth to the time of linting one file. */
+function computeChecksum(content: Buffer): number {
+  const words = new DataView(content.buffer, content.byteOffset, content.length);
+  const wholeBytes = content.length - (content.length % 4);
+  let sum = content.length;
+  for (const byte of content.subarray(wholeBytes)) sum = Math.imul(sum ^ byte, 0x9e3779b1);
+  for (let at = 0; at < wholeBytes; at += 4)
+    sum = Math.imul(((sum << 5) | (sum >>> 27)) ^ words.getInt32(at, true), 0x9e3779b1);
+  return sum;
+}
+
 /** Ignores a damaged file, which could otherwise hide a diagnostic, and that of another release, which may follow other imports. */
 function readContents(path: string): Contents {
   const format = `${VERSION} ${FORMAT_REVISION} ${resolve(path)}`;
   const stored = tryOrUndefined((): Contents | undefined => {
     const file = readFileSync(path);
     const content = file.subarray(CHECKSUM_BYTES);
-    return file.readUInt32LE() === crc32(content) ? deserialize(content) : undefined;
+    return file.readInt32LE() === computeChecksum(content) ? deserialize(content) : undefined;
   });
   if (stored?.format === format) return stored;
   const [versions, summaries] = [new Float64Array(), Buffer.alloc(0)];
