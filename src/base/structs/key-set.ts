@@ -15,20 +15,19 @@ import { KeyTable } from './key-table.ts';
  * set.randomKey(() => world.random()); // 'a'
  */
 export class KeySet {
-  #table: KeyTable;
+  readonly #table: KeyTable;
   /** The snapshot walk in progress, if any. It must be notified before a key is removed. */
   #walk: SlotWalk | undefined;
 
-  /** @param seed the hash seed, for tests. Defaults to a random seed chosen once per process. */
-  constructor(seed?: number) {
-    this.#table = new KeyTable(seed);
+  /** Takes ownership of `table`. */
+  constructor(table = new KeyTable()) {
+    this.#table = table;
   }
 
   /** Creates a set with the keys in this order. Returns undefined if a key is duplicated. */
   static fromDistinct(keys: readonly ByteString[]): KeySet | undefined {
-    const set = new KeySet();
-    set.#table.reserve(keys.length);
-    return set.#table.addMany(keys) === keys.length ? set : undefined;
+    const table = KeyTable.fromDistinct(keys);
+    return table && new KeySet(table);
   }
 
   get size(): number {
@@ -120,8 +119,6 @@ export class KeySet {
 
   /** A copy with the same slots. */
   clone(): KeySet {
-    const copy = new KeySet();
-    copy.#table = this.#table.clone();
-    return copy;
+    return new KeySet(this.#table.clone());
   }
 }

@@ -69,6 +69,19 @@ export class KeyTable {
     this.#seed = seed === undefined ? undefined : seedFrom(seed);
   }
 
+  /** Creates a table with the keys in this order. Returns undefined if a key is duplicated. */
+  static fromDistinct(keys: readonly ByteString[]): KeyTable | undefined {
+    const table = new KeyTable();
+    if (keys.length > MAX_LINEAR_SEARCH_KEYS) {
+      table.reserve(keys.length);
+      return table.addMany(keys) === keys.length ? table : undefined;
+    }
+    table.#keys = keys.slice();
+    for (let slot = 1; slot < keys.length; slot++)
+      if (table.#linearSearch(keys[slot]!) < slot) return undefined;
+    return table;
+  }
+
   get size(): number {
     return this.#keys.length;
   }

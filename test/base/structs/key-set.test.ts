@@ -3,6 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
 import { KeySet } from '../../../src/base/structs/key-set.ts';
+import { KeyTable } from '../../../src/base/structs/key-table.ts';
 
 const name = (i: number): ByteString => bytes(`m${i}`);
 
@@ -20,7 +21,7 @@ describe('KeySet', () => {
   it('matches a Set after any sequence of writes', async () => {
     await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(40), fc.boolean()), { maxLength: 200, size: 'max' }), (steps) => {
-        const set = new KeySet(2);
+        const set = new KeySet(new KeyTable(2));
         const model = new Set<ByteString>();
         for (const [pick, adds] of steps) {
           const key = name(pick);

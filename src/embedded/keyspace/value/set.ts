@@ -24,28 +24,29 @@ export class SetValue implements ObjectValue {
   readonly type = 'set';
   /** Exactly one of these three fields holds the members: hash table, intset or listpack. */
   #hashTable: KeySet | undefined = undefined;
-  #intset: IntSet | undefined = new IntSet();
+  #intset: IntSet | undefined = undefined;
   #listpackMembers: KeySet | undefined = undefined;
+
+  /** @param isListpack whether a KeySet stands for a listpack rather than a hash table */
+  constructor(members: IntSet | KeySet = new IntSet(), isListpack = false) {
+    if (members instanceof IntSet) this.#intset = members;
+    else if (isListpack) this.#listpackMembers = members;
+    else this.#hashTable = members;
+  }
 
   /**
    * Creates an empty set that is about to receive `count` members, starting with `first`. In versions with listpack
    * sets, these hints determine the initial encoding (setTypeCreate in Redis).
    */
   static forExpectedSize(count: number, first: ByteString, limits: SetLimits): SetValue {
-    const created = new SetValue();
     const maxListed = limits['set-max-listpack-entries'];
     const isOfIntegers = count <= limits['set-max-intset-entries'] && parseInt64(first) !== undefined;
-    if (maxListed === 0 || isOfIntegers) return created;
-    created.#intset = undefined;
-    if (count <= maxListed) created.#listpackMembers = new KeySet();
-    else created.#hashTable = new KeySet();
-    return created;
+    return maxListed === 0 || isOfIntegers ? new SetValue() : new SetValue(new KeySet(), count <= maxListed);
   }
 
   /** Creates a set from integers in ascending order: an intset, or a hash table if there are too many. */
   static fromIntegers(values: readonly WideInt[], limits: SetLimits): SetValue {
-    const created = new SetValue();
-    created.#intset = IntSet.fromSorted(values);
+    const created = new SetValue(IntSet.fromSorted(values));
     if (values.length > limits['set-max-intset-entries']) created.#convertToTable();
     return created;
   }
@@ -53,12 +54,7 @@ export class SetValue implements ObjectValue {
   /** Creates a set with the hashtable or listpack encoding. Returns undefined if a member is duplicated. */
   static fromMembers(members: readonly ByteString[], encoding = 'hashtable'): SetValue | undefined {
     const table = KeySet.fromDistinct(members);
-    if (table === undefined) return undefined;
-    const created = new SetValue();
-    created.#intset = undefined;
-    if (encoding === 'listpack') created.#listpackMembers = table;
-    else created.#hashTable = table;
-    return created;
+    return table && new SetValue(table, encoding === 'listpack');
   }
 
   get size(): number {
@@ -158,11 +154,8 @@ export class SetValue implements ObjectValue {
   }
 
   clone(): SetValue {
-    const copy = new SetValue();
-    copy.#intset = this.#intset?.clone();
-    copy.#hashTable = this.#hashTable?.clone();
-    copy.#listpackMembers = this.#listpackMembers?.clone();
-    return copy;
+    const members = this.#hashTable ?? this.#intset ?? this.#getListpackMembers();
+    return new SetValue(members.clone(), this.#listpackMembers !== undefined);
   }
 
   /** Returns the members of a listpack-encoded set. */

@@ -5,7 +5,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { PrefetchedSlots } from '../../../base/structs/hash-table/prefetch.ts';
 import type { IncrementalWalk } from '../../../base/structs/hash-table/walk.ts';
-import { KeySet } from '../../../base/structs/key-set.ts';
+import { KeyTable } from '../../../base/structs/key-table.ts';
 import type { SizeLimits } from './size-limits.ts';
 import { type DatabaseContext, expectClass, type MeasureOptions, type ObjectValue } from './value.ts';
 import { sampledStringBytes } from './value-size.ts';
@@ -42,8 +42,13 @@ export function fitsListpack(members: readonly ByteString[], config: SizeLimits)
 
 export class ZSetValue implements ObjectValue {
   readonly type = 'zset';
-  #list: ZSetList | undefined = new ZSetList();
-  #tree: ZSetTree | undefined = undefined;
+  #list: ZSetList | undefined;
+  #tree: ZSetTree | undefined;
+
+  constructor(entries: ZSetList | ZSetTree = new ZSetList()) {
+    this.#list = entries instanceof ZSetList ? entries : undefined;
+    this.#tree = entries instanceof ZSetTree ? entries : undefined;
+  }
 
   /** Creates a sorted set from sorted, unique entries. */
   static fromSorted(
@@ -52,9 +57,7 @@ export class ZSetValue implements ObjectValue {
     config: SizeLimits,
   ): ZSetValue {
     const fits = fitsListpack(members, config);
-    return ZSetValue.#fromRepresentation(
-      fits ? ZSetList.fromSorted(scores, members) : ZSetTree.fromSorted(scores, members),
-    );
+    return new ZSetValue(fits ? ZSetList.fromSorted(scores, members) : ZSetTree.fromSorted(scores, members));
   }
 
   /**
@@ -68,18 +71,11 @@ export class ZSetValue implements ObjectValue {
   ): ZSetValue | undefined {
     // A `Set` would be slower, because it adds each member to V8's string table.
     if (isListpack)
-      return KeySet.fromDistinct(members) === undefined
+      return KeyTable.fromDistinct(members) === undefined
         ? undefined
-        : ZSetValue.#fromRepresentation(ZSetList.fromListpack(scores, members));
+        : new ZSetValue(ZSetList.fromListpack(scores, members));
     const tree = ZSetTree.fromSorted(scores, members);
-    return tree.distinctCount < members.length ? undefined : ZSetValue.#fromRepresentation(tree);
-  }
-
-  static #fromRepresentation(entries: ZSetList | ZSetTree): ZSetValue {
-    const created = new ZSetValue();
-    created.#list = entries instanceof ZSetList ? entries : undefined;
-    created.#tree = entries instanceof ZSetTree ? entries : undefined;
-    return created;
+    return tree.distinctCount < members.length ? undefined : new ZSetValue(tree);
   }
 
   get size(): number {
