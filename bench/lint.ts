@@ -3,9 +3,9 @@
  * Whole processes of the installed package are timed in alternation. Needs the built package. Run: npm run ts -- bench/lint.ts
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { installPackage } from './part/installed-package.ts';
 import { median, printTable, type Row } from './part/table.ts';
 
 const SOURCE_COUNT = 7000;
@@ -35,8 +35,7 @@ function createSource(index: number): string {
   return `${imports.join('')}${script}export function run(job) {\n${body.join('')}}\n`;
 }
 
-const directory = mkdtempSync(join(tmpdir(), 'tidelock-lint-'));
-process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
+const { directory, cli } = installPackage();
 
 function createProject(name: string, sourceCount: number): string {
   const sources = Array.from(
@@ -51,14 +50,9 @@ function createProject(name: string, sourceCount: number): string {
   return join(directory, name);
 }
 
-// Only an installed package uses the code cache.
-const installed = join(directory, 'node_modules/tidelock');
-for (const path of ['dist', 'lua', 'package.json']) cpSync(path, join(installed, path), { recursive: true });
-symlinkSync(resolve('node_modules'), join(installed, 'node_modules'));
-
 function measureCpuMs(cwd: string, file: string): number {
   const script = `TIMEFORMAT='%3U %3S'; time "$@"`;
-  const command = [process.execPath, join(installed, 'dist/cli.js'), 'lint', file];
+  const command = [process.execPath, cli, 'lint', file];
   const { status, stderr } = spawnSync('bash', ['-c', script, 'bash', ...command], {
     cwd,
     env: { PATH: process.env.PATH },

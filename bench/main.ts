@@ -17,6 +17,7 @@ const BENCHMARKS = [
   'server',
   'memory',
   'start',
+  'load',
   'lint',
   'explore',
   'test-suite',
