@@ -100,7 +100,6 @@ function cacheIn(parent) {
   function run(file) {
     const { filename, text, source } = readPackageFile(file) ?? {};
     if (text === undefined) return undefined;
-    // With `path.join` for each file, a short process would spend several milliseconds on optimising that function.
     const path = `${directory}${sep}${file}-${place}`;
     const { compiled, writers } = read(path, source);
     const columnOffset = -HEAD.length;
@@ -125,6 +124,7 @@ function cacheIn(parent) {
 
 /** Returns a file's text and the hash that identifies it, or undefined if it can't be read. */
 function readPackageFile(file) {
+  // With `path.join` for each file, a short process would spend several milliseconds on optimising that function.
   const filename = `${__dirname}${sep}${file}.cjs`;
   try {
     const text = readFileSync(filename, 'utf8');
