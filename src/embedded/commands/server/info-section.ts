@@ -3,8 +3,6 @@
 import { process } from '../../../base/platform/node.ts';
 import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
-import type { Database } from '../../keyspace/database.ts';
-import type { HashValue } from '../../keyspace/value/hash.ts';
 import type { InfoFields } from './newer-info.ts';
 
 /** Number of keys with a TTL that are sampled for avg_ttl. */
@@ -90,15 +88,8 @@ export function keyspaceFields({ server }: Context): InfoFields {
       0,
       Math.floor(db.expiries.averageExpiryAtMs(AVG_TTL_SAMPLE_COUNT) - server.keyspace.nowMs()),
     );
-    const hashes = server.compat.countsExpiringHashes ? `,subexpiry=${countExpiringHashes(server, db)}` : '';
+    const hashes = server.compat.countsExpiringHashes ? `,subexpiry=${server.fieldExpiry.countIn(db)}` : '';
     fields[`db${db.index}`] = `keys=${db.size},expires=${db.volatileSize},avg_ttl=${averageTtlMs}${hashes}`;
   }
   return fields;
-}
-
-function countExpiringHashes({ fieldExpiry }: Server, db: Database): number {
-  return fieldExpiry.candidateKeysIn(db).filter((key) => {
-    const value = db.peekWithoutDeleting(key);
-    return typeof value === 'object' && value.type === 'hash' && (value as HashValue).hasFieldTtls;
-  }).length;
 }

@@ -1,7 +1,7 @@
 /**
  * FieldExpiry: deletes expired hash fields (HEXPIRE, from Redis 7.4). Fields are deleted lazily when a command looks up
- * the hash, and actively by the cron. For the cron, this class indexes the hashes that have fields with a TTL. An index
- * entry may be stale, so it is checked again when it becomes due.
+ * the hash, and actively by the cron. For the cron, this class indexes the hashes that have fields with a TTL. An
+ * entry's time may be too early, so it is checked again when it becomes due.
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Database } from '../../keyspace/database.ts';
@@ -23,13 +23,18 @@ export class FieldExpiry {
     this.#host = host;
   }
 
-  /** Whether any hash may contain fields with a TTL. */
-  get mayHaveFieldTtls(): boolean {
+  /** Whether any hash contains fields with a TTL. */
+  get hasFieldTtls(): boolean {
     return this.#hashKeysByDb.some(({ size }) => size > 0);
   }
 
-  /** The keys in a database that may be hashes with expiring fields. */
-  candidateKeysIn(db: Database): readonly ByteString[] {
+  /** The number of hashes in a database that have fields with a TTL. */
+  countIn(db: Database): number {
+    return this.#hashKeysByDb[db.index]?.size ?? 0;
+  }
+
+  /** The keys of those hashes. */
+  keysIn(db: Database): readonly ByteString[] {
     return this.#hashKeysByDb[db.index]?.keys ?? [];
   }
 
@@ -43,6 +48,14 @@ export class FieldExpiry {
   trackHash(db: Database, key: ByteString, value: Value): void {
     if (value instanceof HashValue && value.hasFieldTtls)
       this.#hashKeysOfDb(db.index).set(key, value.earliestExpiryAtMs);
+  }
+
+  /** Forgets a key that has lost its last field with a TTL. Otherwise a deleted hash would use memory until that TTL ends. */
+  keyModified(db: Database, key: ByteString): void {
+    const keys = this.#hashKeysByDb[db.index];
+    if (keys?.get(key) === undefined) return;
+    const value = db.peekIgnoringExpiry(key)?.value;
+    if (!(value instanceof HashValue && value.hasFieldTtls)) keys.delete(key);
   }
 
   /** Deletes the expired fields of up to `limit` hashes in each database. */
@@ -70,7 +83,7 @@ export class FieldExpiry {
     this.activelyExpiredFields = 0;
   }
 
-  /** Call this after a database was flushed. */
+  /** Call this after a database was flushed or replaced. */
   clear(db: Database): void {
     if (this.#hashKeysByDb[db.index] !== undefined) this.#hashKeysByDb[db.index] = new KeyExpiryIndex();
   }

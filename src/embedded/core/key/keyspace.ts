@@ -39,7 +39,7 @@ export interface KeyspaceHost {
     markReady(db: Database, key: ByteString): void;
     markAllReady(db: Database): void;
   };
-  readonly fieldExpiry: { clear(db: Database): void };
+  readonly fieldExpiry: { clear(db: Database): void; keyModified(db: Database, key: ByteString): void };
   readonly expiry: { trackReplicaKey(db: Database, key: ByteString, atMs: number): void };
   readonly limits: { readonly eviction: { keyModified(db: Database, key: ByteString): void } | undefined };
   readonly cluster: { keyAdded(key: ByteString): void } | undefined;
@@ -67,6 +67,7 @@ export class Keyspace extends KeyClock implements DatabaseHost<Database> {
   readonly #watches: KeyspaceHost['watches'];
   readonly #tracking: KeyspaceHost['tracking'];
   readonly #memoryLimits: KeyspaceHost['limits'];
+  readonly #fieldExpiry: KeyspaceHost['fieldExpiry'];
 
   constructor(host: KeyspaceHost) {
     super(host);
@@ -75,6 +76,7 @@ export class Keyspace extends KeyClock implements DatabaseHost<Database> {
     this.#watches = host.watches;
     this.#tracking = host.tracking;
     this.#memoryLimits = host.limits;
+    this.#fieldExpiry = host.fieldExpiry;
     this.hits = host.stats.hits;
     const { config, world } = host;
     this.config = config;
@@ -110,6 +112,7 @@ export class Keyspace extends KeyClock implements DatabaseHost<Database> {
   keyModified(db: Database, key: ByteString, isByClient = true): void {
     const { eviction } = this.#memoryLimits;
     if (eviction !== undefined) eviction.keyModified(db, key);
+    this.#fieldExpiry.keyModified(db, key);
     this.touchForLrm(db, key);
     this.#watches.touch(db, key);
     if (this.#tracking.wasEverEnabled)
@@ -157,8 +160,8 @@ export class Keyspace extends KeyClock implements DatabaseHost<Database> {
   }
 
   databaseFlushed(db: Database): void {
-    const { fieldExpiry, waiting } = this.#host;
-    fieldExpiry.clear(db);
+    const { waiting } = this.#host;
+    this.#fieldExpiry.clear(db);
     if (waiting.size > 0) waiting.markAllReady(db);
   }
 

@@ -81,8 +81,13 @@ export class AofReplayer {
     const keys = keysWrittenBy(commands, argv);
     const expired =
       keys === 'any' ? [] : keys.filter((key) => (db.expiryOf(key) ?? Infinity) < world.nowMs());
-    for (const key of expired) db.delete(key);
+    for (const key of expired) this.#deleteKey(key);
     return expired.length > 0;
+  }
+
+  #deleteKey(key: ByteString): void {
+    const { db } = this.#session;
+    if (db.delete(key)) this.#core.keyspace.keyModified(db, key, false);
   }
 
   /** Decides whether loading goes on without a command, and records the command if so. */
@@ -95,7 +100,7 @@ export class AofReplayer {
       this.#droppedTally.add('writes beyond the maximum length of a string', argv[1]);
     else if (failure === NO_SUCH_KEY && /^rename(nx)?$/i.test(commandNameOf(argv))) {
       // Redis and tidelock 0.3 don't log the keys of DEBUG POPULATE. The renamed key replaced its destination all the same.
-      this.#session.db.delete(argv[2]!);
+      this.#deleteKey(argv[2]!);
       this.#droppedTally.add('renamed keys whose values were never in the AOF', argv[2]);
     } else if (config['skip-unsupported-data'])
       this.#droppedTally.add(`${commandNameOf(argv)} commands that could not be applied`);

@@ -89,7 +89,7 @@ export class RdbEncoder implements DatasetEncoder {
       writer.writeString(bytes(String(value)));
     };
     const { magicWord, version, versionWithFieldTtls } = this.#dialect;
-    const digits = String(core.fieldExpiry.mayHaveFieldTtls ? versionWithFieldTtls : version);
+    const digits = String(core.fieldExpiry.hasFieldTtls ? versionWithFieldTtls : version);
     writer.writeRaw(Buffer.from(magicWord + digits.padStart(MAGIC_LENGTH - magicWord.length, '0')));
     aux(`${core.compat.product}-ver`, core.compat.version);
     aux('redis-bits', 64);

@@ -40,7 +40,7 @@ export class DataCopy {
 
   #repair(original: Database): void {
     const lender = this.#lender.keyspace.databases[original.index]!;
-    for (const key of [...this.#usedKeys, ...this.original.fieldExpiry.candidateKeysIn(original)]) {
+    for (const key of [...this.#usedKeys, ...this.original.fieldExpiry.keysIn(original)]) {
       const value = original.peekIgnoringExpiry(key)?.value;
       if (typeof value !== 'object') continue;
       lender.put(key, cloneValue(value));

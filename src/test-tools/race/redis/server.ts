@@ -342,7 +342,7 @@ export class RedisServer {
 
   listKeysWithFieldTtls(): readonly ByteString[] {
     const { keyspace, fieldExpiry } = this.engine.core;
-    return keyspace.databases.flatMap((db) => fieldExpiry.candidateKeysIn(db));
+    return keyspace.databases.flatMap((db) => fieldExpiry.keysIn(db));
   }
 
   /** Whether a key has a TTL, and a caller could notice when it expires. */

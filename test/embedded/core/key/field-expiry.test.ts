@@ -1,5 +1,9 @@
 /** Tests of hash field expiry, written from the public documentation of Redis 7.4 and 8. */
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
+import { HashValue } from '../../../../src/embedded/keyspace/value/hash.ts';
+import { loadInto } from '../../../../src/embedded/persistence/load/load.ts';
+import { writeRdbSync } from '../../../../src/embedded/persistence/snapshot/dataset-writer.ts';
 import { Engine } from '../../../../src/index.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
@@ -188,5 +192,54 @@ describe('hash field expiry', () => {
       { a: '1', b: '2' },
     ]);
     await second.close();
+  });
+});
+
+describe('the index of hashes with field TTLs', () => {
+  /** `$` and `%` stand for two keys. */
+  const STEPS = `
+    HSET $ a 1 | HSET $ b 1 | HSETEX $ PX 500 FIELDS 1 a 1 | HSETEX $ PX 9000 FIELDS 1 b 1 | HSETEX $ KEEPTTL FIELDS 1 a 2
+    HPEXPIRE $ 700 FIELDS 2 a b | HPEXPIRE $ 0 FIELDS 1 a | HPERSIST $ FIELDS 1 a | HGETEX $ PERSIST FIELDS 1 b
+    HGETEX $ PX 300 FIELDS 1 a | HINCRBYFLOAT $ a 1 | HDEL $ a | HGETDEL $ FIELDS 1 b | HGETALL $ | DEL $ | UNLINK $
+    SET $ 1 | MSET $ 1 % 2 | SUNIONSTORE $ none | SORT none STORE $ | PEXPIRE $ 400 | PEXPIRE $ -1 | RENAME $ %
+    COPY $ % REPLACE | COPY $ % DB 1 REPLACE | MOVE $ 1 | SWAPDB 0 1 | FLUSHDB | wait | wait | save | load | restore
+  `
+    .trim()
+    .split(/\s*(?: \| |\n)\s*/);
+  const COPY_BY_DUMP = `
+    local payload = redis.call('DUMP', KEYS[1])
+    if payload then redis.call('RESTORE', KEYS[2], 0, payload, 'REPLACE') end`;
+  const key = fc.constantFrom('x', 'y', 'z');
+
+  function countByScan(engine: Engine, index: number): number {
+    const db = engine.core.keyspace.databases[index]!;
+    const values = Array.from({ length: db.size }, (_, slot) => db.keyInSlot(slot).value);
+    return values.filter((value) => value instanceof HashValue && value.hasFieldTtls).length;
+  }
+
+  it('gives INFO the number that a scan finds, after any commands', async () => {
+    const seen = new Set<number>();
+    const steps = fc.array(fc.tuple(fc.constantFrom(...STEPS), key, key), { minLength: 60, maxLength: 60 });
+    const property = fc.asyncProperty(steps, async (walk) => {
+      await using engine = new Engine({ clock: 'manual', startMs: START_MS, compat: 'redis-8.8' });
+      let snapshot = writeRdbSync(engine.core);
+      for (const [step, first, second] of walk) {
+        if (step === 'wait') engine.clock.advance(300);
+        else if (step === 'save') snapshot = writeRdbSync(engine.core);
+        else if (step === 'load') await loadInto(engine.core, snapshot);
+        else if (step === 'restore') engine.eval(COPY_BY_DUMP, [first, second]);
+        else replies(engine, step.replace('$', first).replace('%', second));
+        const info = String(engine.call('INFO', 'keyspace'));
+        for (const index of [0, 1]) {
+          const reported = Number(new RegExp(`db${index}:.*subexpiry=(\\d+)`).exec(info)?.[1] ?? 0);
+          const { fieldExpiry, keyspace } = engine.core;
+          const expected = countByScan(engine, index);
+          expect([reported, fieldExpiry.countIn(keyspace.databases[index]!)]).toEqual([expected, expected]);
+          seen.add(expected);
+        }
+      }
+    });
+    await fc.assert(property, { seed: 1, numRuns: 150 });
+    expect([...seen].sort()).toEqual([0, 1, 2, 3]);
   });
 });
