@@ -217,6 +217,23 @@ describe('the index of hashes with field TTLs', () => {
     return values.filter((value) => value instanceof HashValue && value.hasFieldTtls).length;
   }
 
+  it("includes a hash that a replica's own clock has expired during the full sync", async () => {
+    await using master = createEngine();
+    await using replica = createEngine();
+    replies(master, 'HSET h kept 1 | HSETEX h PX 5000 FIELDS 1 a 1 | PEXPIRE h 1000');
+    replica.clock.advance(1500);
+    const { port } = await master.listen(0);
+    master.call('CONFIG', 'SET', 'repl-diskless-sync-delay', 0);
+    replica.call('REPLICAOF', '127.0.0.1', port);
+    await vi.waitFor(() => expect(replica.call('DBSIZE')).toBe(1), 10_000);
+    master.call('PERSIST', 'h');
+    await vi.waitFor(() => expect(replica.call('EXISTS', 'h')).toBe(1), 10_000);
+    replica.call('REPLICAOF', 'NO', 'ONE');
+    expect(writeRdbSync(replica.core).toString('latin1', 0, 9)).toBe('REDIS0012');
+    replica.clock.advance(10_000);
+    expect(replica.core.fieldExpiry.activelyExpiredFields).toBe(1);
+  });
+
   it('gives INFO the number that a scan finds, after any commands', async () => {
     const seen = new Set<number>();
     const steps = fc.array(fc.tuple(fc.constantFrom(...STEPS), key, key), { minLength: 60, maxLength: 60 });
