@@ -124,7 +124,7 @@ function cacheIn(parent) {
 
 /** Returns a file's text and the hash that identifies it, or undefined if it can't be read. */
 function readPackageFile(file) {
-  // With `path.join` for each file, a short process would spend several milliseconds on optimising that function.
+  // Avoids `path.join`, because V8 would spend several milliseconds optimising it in every short process.
   const filename = `${__dirname}${sep}${file}.cjs`;
   try {
     const text = readFileSync(filename, 'utf8');

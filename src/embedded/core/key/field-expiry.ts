@@ -33,7 +33,7 @@ export class FieldExpiry {
     return this.#hashKeysByDb[db.index]?.size ?? 0;
   }
 
-  /** The keys of those hashes. */
+  /** The keys of the hashes in a database that have fields with a TTL. */
   keysIn(db: Database): readonly ByteString[] {
     return this.#hashKeysByDb[db.index]?.keys ?? [];
   }
@@ -50,7 +50,7 @@ export class FieldExpiry {
       this.#hashKeysOfDb(db.index).set(key, value.earliestExpiryAtMs);
   }
 
-  /** Forgets a key that has lost its last field with a TTL. Otherwise a deleted hash would use memory until that TTL ends. */
+  /** Forgets a key that has lost its last field with a TTL. Otherwise a deleted hash would use memory until that TTL expires. */
   keyModified(db: Database, key: ByteString): void {
     const keys = this.#hashKeysByDb[db.index];
     if (keys?.get(key) === undefined) return;

@@ -27,7 +27,7 @@ export class SetValue implements ObjectValue {
   #intset: IntSet | undefined = undefined;
   #listpackMembers: KeySet | undefined = undefined;
 
-  /** @param isListpack whether a KeySet stands for a listpack rather than a hash table */
+  /** @param isListpack whether a KeySet represents a listpack rather than a hash table */
   constructor(members: IntSet | KeySet = new IntSet(), isListpack = false) {
     if (members instanceof IntSet) this.#intset = members;
     else if (isListpack) this.#listpackMembers = members;

@@ -233,7 +233,7 @@ function indexNames(names: readonly string[]): ReadonlyMap<string, number> {
   return rowByName;
 }
 
-/** A multiplicative hash of all words. Loading node:zlib for its CRC would add a tenth to the time of linting one file. */
+/** A multiplicative hash of all 32-bit words. Loading node:zlib for its CRC would make linting one file 5 to 10% slower. */
 function computeChecksum(content: Buffer): number {
   const words = new DataView(content.buffer, content.byteOffset, content.length);
   const wholeBytes = content.length - (content.length % 4);
