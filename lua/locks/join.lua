@@ -7,7 +7,7 @@
 --- @include "part/refusal"
 --- @include "part/exclusive"
 
-local tagged, record = read_record()
+local tagged, record = read_record(3)
 if not record.is_checked then
   return tagged('unchecked')
 end
@@ -18,16 +18,14 @@ local function join(first, last, value, ttl_ms, token)
     return refused
   end
   for i = first, last, 3 do
-    store(record, KEYS[i], value .. '|' .. token, ttl_ms, own[i])
+    store(KEYS[i], value .. '|' .. token, ttl_ms, own[i])
     counters.raise(record, KEYS[i + 1], token)
   end
   counters.raise_high(record, tonumber(token))
   return token
 end
 
-if record.backups then
-  record.backups.restore(3, #KEYS, 3)
-end
+backups.restore(record)
 local answers, refused, key = {}, refusal(record), 3
 for arg = 6, #ARGV, 4 do
   local count, value, ttl_ms, token = unpack(ARGV, arg, arg + 3)

@@ -1,4 +1,4 @@
--- Reads who holds locks (spec: peek). It only writes to restore an evicted lock.
+-- Reads who holds locks (spec: peek). It only writes to restore an evicted lock, or to remove an outdated backup.
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua, which can make the whole reply `unchecked`
 -- KEYS[3..]   for each resource: lock, counter
 -- Returns     a line for each request:
@@ -8,10 +8,11 @@
 --   quarantined left_ms= why=                the lock is missing, but its holder may still reclaim it
 --   broken message
 --- @include "part/record"
+--- @include "part/backup"
 --- @include "part/refusal"
 --- @include "part/read-locks"
 
-local tagged, record = read_record()
+local tagged, record = read_record(2)
 if not record.is_checked then
   return tagged('unchecked')
 end
@@ -44,9 +45,7 @@ local function peek(lock, counter)
   return record.until_ms and record.until_ms > now and refusal(record) or 'free'
 end
 
-if record.backups then
-  record.backups.restore(3, #KEYS, 2)
-end
+backups.restore(record)
 local answers = {}
 for i = 3, #KEYS, 2 do
   answers[#answers + 1] = peek(KEYS[i], KEYS[i + 1])

@@ -1,5 +1,5 @@
 -- Repeats an extension or a release of touch.lua on the locks' backup copies (spec: touchBackup). It names no key but the
--- record, so it also runs while a hash slot migrates. Clients leave it out if they know that the server never evicts keys.
+-- record, so it also runs while a hash slot migrates.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
 -- ARGV[3..]   value, amount, action, record
 --   `amount` is the new TTL in ms, or the number of locks that touch.lua has released. `action` is `extend`, `release`, or
@@ -10,34 +10,33 @@
 --- @include "part/clock"
 --- @include "part/holder"
 --- @include "part/backup-field"
---- @include "part/backup-value"
+--- @include "part/backup-readers"
 
 local tagged = read_head()
 local value, amount, action = ARGV[3], ARGV[4], ARGV[5]
-local key_prefix = string.sub(KEYS[1], 1, #KEYS[1] - #ARGV[6])
+local key_prefix, now = string.sub(KEYS[1], 1, #KEYS[1] - #ARGV[6]), now_ms()
 
-local fields = {}
-for i = 7, #ARGV do
-  fields[#fields + 1] = backup_field(key_prefix .. ARGV[i])
+-- Returns the new deadline of a backup, or 0 if it goes or has gone.
+local function change(ends_ms)
+  return action ~= 'release' and ends_ms > now and math.max(ends_ms, now + amount) or 0
 end
-local found, now = redis.call('HMGET', KEYS[1], 'evicts', unpack(fields)), now_ms()
-local own, lengthened = {}, {}
-for i, field in ipairs(fields) do
-  local ends_ms, content = parse_backup(found[i + 1] or '0 ')
-  -- The backup of a read lock stands for all its readers, so each may lengthen it, and none may remove it.
-  if ends_ms > now and (token_of(content, value) or (not content and action ~= 'release')) then
-    own[#own + 1] = field
-    lengthened[2 * #own - 1], lengthened[2 * #own] = field, format_backup(math.max(ends_ms, now + amount), content)
+
+-- Returns whether the value has a backup.
+local function touch(lock)
+  local field = 'held:' .. lock
+  local ends_ms, content, is_listed = backup_fields.parse(redis.call('HGET', KEYS[1], field) or '0 ')
+  if ends_ms <= now or not (token_of(content, value) or not content and reader_lists.update(lock, value, now, change) > 0) then
+    return false
+  elseif action ~= 'release' then
+    backup_fields.write({ field, backup_fields.format(change(ends_ms), content, is_listed) })
+  elseif content then
+    backup_fields.delete({ field })
   end
+  return true
 end
-if action == 'extend' and #own < #fields and found[1] ~= '0' then
-  return tagged('lost')
+
+local has_all = true
+for i = 7, #ARGV do
+  has_all = touch(key_prefix .. ARGV[i]) and has_all
 end
--- This also precedes an extension, because at its memory limit Redis only lets a script store something after another write.
-delete_fields(own)
-if action == 'release' then
-  return tagged('released ' .. amount)
-elseif own[1] then
-  redis.call('HSET', KEYS[1], unpack(lengthened))
-end
-return tagged('extended')
+return tagged(action == 'release' and 'released ' .. amount or (has_all or action ~= 'extend') and 'extended' or 'lost')

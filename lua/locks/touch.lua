@@ -1,6 +1,6 @@
 -- Extends or releases a lock without naming any other key (spec: touch). While a hash slot migrates, Redis only runs a
 -- script whose keys all exist on one node, which rules out the other scripts. This one never reclaims a lock, leaves no
--- tombstone and notifies nobody. On a server that may evict keys, the client follows it with touch-backup.lua.
+-- tombstone and notifies nobody. The client follows it with touch-backup.lua.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua, but KEYS[1] only routes the call, and can be the lock itself
 -- KEYS[2..]   for each resource: lock
 -- ARGV[3..5]  value, ttl_ms, action

@@ -1,17 +1,30 @@
-/** The backup copies of locks on a server that may evict keys, in the cases that the model checker doesn't cover. */
+/** The backup copies of locks, in the cases that the model checker doesn't cover. */
 import { Cluster as IoredisCluster } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
 import { Cluster } from '../../src/embedded/topology/cluster.ts';
 import { Engine, manualClock } from '../../src/index.ts';
 import DropIn, { Lock as DropInLock } from '../../src/node-redlock.ts';
-import { Redlock } from '../../src/redlock.ts';
+import { LockLost, Redlock } from '../../src/redlock.ts';
 import { until } from '../support/until.ts';
+import { captureWarnings } from '../support/warnings.ts';
 import { LAST_RELEASE } from './redlock/released/index.ts';
 
-function evictingEngine() {
+const KINDS = [
+  ['a mutex', {}],
+  ['a read lock', { shared: true }],
+  ['a permit', { permits: 1 }],
+] as const;
+
+/** Evicts every key that the policy allows, and then turns eviction off. */
+function evict(engine: Engine): void {
+  engine.call('CONFIG', 'SET', 'maxmemory-policy', 'volatile-lru', 'maxmemory', '1');
+  engine.call('CONFIG', 'SET', 'maxmemory-policy', 'noeviction', 'maxmemory', '0');
+}
+
+function createEngine(policy = 'noeviction') {
   const clock = manualClock();
   const engine = new Engine({ clock });
-  engine.call('CONFIG', 'SET', 'maxmemory-policy', 'volatile-lru');
+  engine.call('CONFIG', 'SET', 'maxmemory-policy', policy);
   const connect = () => {
     const locks = new Redlock([engine], { clock });
     onTestFinished(() => locks.close());
@@ -28,11 +41,11 @@ function backupsIn(engine: Engine): readonly string[] {
   return fields.filter((field) => field.startsWith('held:'));
 }
 
-async function evictingCluster() {
+async function evictingCluster(policy = 'volatile-lru') {
   const clock = manualClock();
   const cluster = await Cluster.start({ masters: 2, replicas: 0, clock });
   onTestFinished(() => cluster.close());
-  for (const { engine } of cluster.nodes) engine.call('CONFIG', 'SET', 'maxmemory-policy', 'volatile-lru');
+  for (const { engine } of cluster.nodes) engine.call('CONFIG', 'SET', 'maxmemory-policy', policy);
   const connect = () => {
     const [nodes, options] = cluster.ioredis();
     const redis = new IoredisCluster(nodes, { ...options, keyPrefix: 'app:', retryDelayOnTryAgain: 0 });
@@ -44,7 +57,7 @@ async function evictingCluster() {
 }
 
 it('removes the backups of expired locks, even while the clock stands still', async () => {
-  const { clock, engine, connect } = evictingEngine();
+  const { clock, engine, connect } = createEngine();
   const locks = connect();
   for (let index = 0; index < 300; index++) await locks.acquire(`order:${index}`, { ttlMs: 100 });
   expect(backupsIn(engine)).toHaveLength(300);
@@ -53,46 +66,120 @@ it('removes the backups of expired locks, even while the clock stands still', as
   expect(backupsIn(engine)).toEqual([]);
 });
 
-it('removes all backups once the server has stopped evicting, so that none brings a released lock back', async () => {
-  const { engine, connect } = evictingEngine();
-  const lock = await connect().acquire('job');
-  engine.call('CONFIG', 'SET', 'maxmemory-policy', 'noeviction');
-  expect(await connect().tryAcquire('job')).toBeUndefined();
-  expect(backupsIn(engine)).toEqual([]);
-  expect(await lock.release()).toMatchObject({ wasHeld: true });
-});
-
-it('backs up a lock that is older than the eviction policy, even at the memory limit', async () => {
-  const { engine, connect } = evictingEngine();
-  engine.call('CONFIG', 'SET', 'maxmemory-policy', 'noeviction');
-  const lock = await connect().acquire('job');
-  engine.call('CONFIG', 'SET', 'maxmemory-policy', 'volatile-lru');
+it.each(KINDS)('keeps %s when a full server is told to evict', async (_, options) => {
+  const { engine, connect } = createEngine();
   const rival = connect();
   await rival.using('other', () => {});
-  engine.call('CONFIG', 'SET', 'maxmemory-policy', 'noeviction', 'maxmemory', '1');
-  await lock.extend(1_000);
-  engine.call('CONFIG', 'SET', 'maxmemory-policy', 'volatile-lru', 'maxmemory', '0');
-  engine.call('DEL', 'lock:{job}');
-  expect(await rival.tryAcquire('job')).toBeUndefined();
+  const lock = await connect().acquire('job', options);
+  evict(engine);
+  expect(engine.call('KEYS', 'lock:*{job}')).toEqual([]);
+  expect(await rival.tryAcquire('job', 'permits' in options ? options : {})).toBeUndefined();
+  await lock.extend();
+  expect(await lock.release()).toMatchObject({ wasHeld: true });
+  expect(backupsIn(engine)).toEqual([]);
 });
 
-it('backs up idle locks soon after the server has left noeviction, although most of them never poll', async () => {
-  const { clock, engine, connect } = evictingEngine();
-  engine.call('CONFIG', 'SET', 'maxmemory-policy', 'noeviction');
+it.each(KINDS)('lets DEL free %s on a server that has evicted nothing', async (_, options) => {
+  const { engine, connect } = createEngine();
+  const lock = await connect().acquire('job', options);
+  engine.call('DEL', ...(engine.call('KEYS', 'lock:[p{]*') as string[]));
+  await connect().using('job', 'permits' in options ? options : {}, () => {});
+  await expect(lock.extend()).rejects.toThrow(LockLost);
+  expect(backupsIn(engine)).toEqual([]);
+});
+
+it('lets DEL free a lock again once eviction has stopped, but not one that may have been evicted', async () => {
+  const { engine, connect } = createEngine();
+  await connect().acquire('evicted');
+  evict(engine);
   const locks = connect();
-  for (let index = 0; index < 40; index++) await locks.acquire(`order:${index}`, { ttlMs: 600_000 });
-  await clock.advanceAsync(5_000);
-  engine.call('CONFIG', 'SET', 'maxmemory-policy', 'volatile-lru');
-  await clock.advanceAsync(30_000);
-  expect(backupsIn(engine)).toHaveLength(40);
+  await locks.acquire('deleted');
+  engine.call('DEL', 'lock:{deleted}');
+  const rival = connect();
+  expect(await rival.tryAcquire('evicted')).toBeUndefined();
+  expect((await rival.tryAcquire('deleted'))?.isHeld).toBe(true);
+});
+
+it('restores a lock although CONFIG RESETSTAT has hidden its eviction', async () => {
+  const { engine, connect } = createEngine();
+  await connect().acquire('job');
+  evict(engine);
+  engine.call('CONFIG', 'RESETSTAT');
+  expect(await connect().tryAcquire('job')).toBeUndefined();
+});
+
+it('renews a lock and its backup at the memory limit', async () => {
+  const { engine, connect } = createEngine();
+  const lock = await connect().acquire('job', { ttlMs: 1_000 });
+  engine.call('CONFIG', 'SET', 'maxmemory', '1');
+  await lock.extend(9_000);
+  evict(engine);
+  await expect(connect().inspect('job')).resolves.toMatchObject({ remainingMs: 9_000 });
+});
+
+it('writes nothing to confirm a lock', async () => {
+  const { clock, engine, connect } = createEngine();
+  const locks = connect();
+  await Promise.all([locks.acquire('a', 600_000), locks.acquire('b', { shared: true, ttlMs: 600_000 })]);
+  const countChanges = () =>
+    /rdb_changes_since_last_save:\d+/.exec(String(engine.call('INFO', 'persistence')))![0];
+  const before = countChanges();
+  await clock.advanceAsync(60_000);
+  expect(countChanges()).toBe(before);
+});
+
+it('keeps the readers of an evicted read lock, and frees it when the last has released it', async () => {
+  const { engine, connect } = createEngine();
+  const [locks, writer] = [connect(), connect()];
+  const options = { shared: true, ttlMs: 600_000 };
+  const readers = await Promise.all(Array.from({ length: 200 }, () => locks.acquire('catalogue', options)));
+  for (const reader of readers) {
+    evict(engine);
+    expect(await writer.tryAcquire('catalogue')).toBeUndefined();
+    evict(engine);
+    expect(await reader.release()).toMatchObject({ wasHeld: true });
+  }
+  expect(backupsIn(engine)).toEqual([]);
+  expect((await writer.tryAcquire('catalogue'))?.isHeld).toBe(true);
+});
+
+it('keeps writers out for a reader of the last release, which lists no readers', async () => {
+  const { clock, engine, connect } = createEngine('volatile-lru');
+  const reader = await connect().acquire('catalogue', { shared: true, ttlMs: 9_000 });
+  await new LAST_RELEASE.Redlock([engine], { clock }).acquire('catalogue', { shared: true, ttlMs: 5_000 });
+  await reader.extend(9_500);
+  await reader.release();
+  evict(engine);
+  expect(await connect().tryAcquire('catalogue')).toBeUndefined();
+});
+
+/** Each leaves the last release to free a lock that has a backup, which it doesn't remove on noeviction. */
+const MIXED_RELEASES: Record<string, (locks: Redlock, old: Redlock) => Promise<unknown>> = {
+  'is the last reader': async (locks, old) => {
+    const readers = [
+      await locks.acquire('job', { shared: true }),
+      await old.acquire('job', { shared: true }),
+    ];
+    for (const reader of readers) await reader.release();
+  },
+  'adopts a ticket': async (locks, old) =>
+    (await old.adopt(await (await locks.acquire('job')).transfer())).release(),
+  'releases by force': async (locks, old) =>
+    old.forceRelease('job', { token: (await locks.acquire('job')).token }),
+};
+
+it.each(Object.keys(MIXED_RELEASES))('frees a lock on noeviction if the last release %s', async (name) => {
+  const { clock, engine, connect } = createEngine();
+  await MIXED_RELEASES[name]!(connect(), new LAST_RELEASE.Redlock([engine], { clock }));
+  expect((await connect().tryAcquire('job'))?.isHeld).toBe(true);
 });
 
 it("extends the backup of a lock that the drop-in has rebuilt from another process's value", async () => {
-  const { engine } = evictingEngine();
+  const { engine } = createEngine();
   const [first, second] = [new DropIn([engine]), new DropIn([engine], { quarantineNewServers: false })];
   const { value, expiration } = await first.acquire(['job'], 1_000);
   const lock = await new DropInLock(second, ['job'], value, [], expiration).extend(60_000);
-  engine.call('DEL', 'job');
+  evict(engine);
   await expect(second.acquire(['job'], 1_000, { retryCount: 0 })).rejects.toThrow();
   expect(engine.call('PTTL', 'job')).toBe(60_000);
   await lock.release();
@@ -122,7 +209,7 @@ it('removes the backup of a lock that is released while its hash slot migrates',
 });
 
 it('leaves no backup behind when it passes a lock on to a waiter of the last release', async () => {
-  const { clock, engine, connect } = evictingEngine();
+  const { clock, engine, connect } = createEngine();
   const lock = await connect().acquire('job');
   const waiting = new LAST_RELEASE.Redlock([engine], { clock }).using('job', () => 'done');
   await until('the waiter to queue', () => engine.call('ZCARD', 'lock:wait:{job}') === 1);
@@ -133,10 +220,35 @@ it('leaves no backup behind when it passes a lock on to a waiter of the last rel
 });
 
 it('waits after allkeys-lru has evicted the record, even if CONFIG RESETSTAT has hidden that', async () => {
-  const { engine, connect } = evictingEngine();
+  const { engine, connect } = createEngine();
   await connect().acquire('job');
   engine.call('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru', 'maxmemory', '1');
   engine.call('CONFIG', 'SET', 'maxmemory', '0');
   engine.call('CONFIG', 'RESETSTAT');
   await expect(connect().tryAcquire('job')).rejects.toMatchObject({ verdicts: [{ why: 'evicted' }] });
+});
+
+it('only waits for an unused hash slot until a grace period after the last eviction, also in a new process', async () => {
+  captureWarnings('TIDELOCK_EVICTION');
+  const { clock, cluster, connect } = await evictingCluster('allkeys-lru');
+  const evictAll = () => {
+    for (const { engine } of cluster.nodes) {
+      engine.call('SET', `{${engine === cluster.masterOf('a').engine ? 'a' : 'b'}}`, 'cached');
+      engine.call('CONFIG', 'SET', 'maxmemory', '1');
+      engine.call('CONFIG', 'SET', 'maxmemory', '0');
+    }
+  };
+  const tryOrders = async (from: number) => {
+    const locks = connect();
+    const tried = Array.from({ length: 20 }, (_, index) => locks.tryAcquire(`order:${from + index}`));
+    return new Set((await Promise.allSettled(tried)).map(({ status }) => status));
+  };
+  evictAll();
+  expect(await tryOrders(0)).toEqual(new Set(['rejected']));
+  await clock.advanceAsync(9_000);
+  expect(await tryOrders(20)).toEqual(new Set(['rejected']));
+  await clock.advanceAsync(1_200);
+  expect(await tryOrders(40)).toEqual(new Set(['fulfilled']));
+  evictAll();
+  expect(await tryOrders(40)).toEqual(new Set(['rejected']));
 });

@@ -1,5 +1,5 @@
--- Decides whether the record keeps a backup copy of each lock (part/backup.lua).
---- @include "../part/backup-field"
+-- What a server shows of its evictions.
+--- @include "../part/eviction-stamp"
 --- @include "record"
 --- @include "server"
 
@@ -8,47 +8,27 @@ local function eviction_policy(server)
   return fact(server, 'memory', 'maxmemory_policy') or ''
 end
 
--- A server that doesn't say may evict. So may one without a memory limit, because setting a limit evicts at once.
-local function may_evict(server)
-  return eviction_policy(server) ~= 'noeviction'
+local function stamp_of(server)
+  return eviction_stamp(server.id, function(section, name)
+    return fact(server, section, name)
+  end)
 end
 
--- Whether the server can have evicted the record itself. CONFIG RESETSTAT clears the count of evictions, but is then counted
--- itself. Redis 6 doesn't count subcommands separately.
-local function may_have_evicted_record(server)
-  if not string.find(eviction_policy(server) or '', '^allkeys') then
-    return false
-  elseif fact(server, 'stats', 'evicted_keys') ~= '0' then
-    return true
+-- Returns the last moment at which the server can have evicted the record itself, or nil if it can't have. Redis doesn't date
+-- its evictions, but none is later than the moment at which a client first saw the present stamp (evictions.lua).
+local function last_eviction_ms(server, client)
+  local has_evicted = string.find(eviction_policy(server), '^allkeys')
+    and (fact(server, 'stats', 'evicted_keys') ~= '0' or may_have_reset_stats())
+  local stamp, seen_ms = string.match(client.evictions, '^(%S+)@(%d+)$')
+  return has_evicted and (stamp and stamp == stamp_of(server) and tonumber(seen_ms) or server.now)
+end
+
+-- Lets part/backup.lua tell a lock that somebody has deleted from an evicted one, as long as the stamp stays the same (spec:
+-- noteUnevicted). Locks that already have a backup may have been evicted before.
+local function note_unevicted(server, record, client)
+  local stamp = not client.is_sweep and server.own_id and eviction_policy(server) == 'noeviction' and stamp_of(server)
+  local high = record.high_token or record.is_missing and 0
+  if stamp and high and stamp ~= string.match(record.unevicted, '^%S*') then
+    set(record, 'unevicted', stamp .. ' ' .. whole(high))
   end
-  local calls = info('commandstats')
-  return info_field(calls, 'cmdstat_config|resetstat') or info_field(calls, 'cmdstat_config')
-end
-
-local function can_scan()
-  return not redis.pcall('HSCAN', KEYS[1], 0, 'COUNT', 1).err
-end
-
--- Releases no longer remove these backups, so they would bring released locks back if the server began to evict again.
-local function delete_backups()
-  local cursor = '0'
-  repeat
-    local page, fields = redis.call('HSCAN', KEYS[1], cursor, 'MATCH', backup_field('*'), 'COUNT', 1000), {}
-    for i = 1, #page[2], 2 do
-      fields[#fields + 1] = page[2][i]
-    end
-    delete_fields(fields)
-    cursor = page[1]
-  until cursor == '0'
-  redis.call('HDEL', KEYS[1], 'sweep')
-end
-
--- Sets `evicts` (spec: noteEviction). A check of all slots carries no INFO reply, so it leaves an existing value alone.
-local function note_eviction(server, record, client)
-  if client.is_sweep and record.evicts ~= '' then
-    return
-  elseif record.evicts == '1' and not may_evict(server) and can_scan() then
-    delete_backups()
-  end
-  set(record, 'evicts', may_evict(server) and '1' or '0')
 end

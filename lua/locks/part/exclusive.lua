@@ -59,14 +59,12 @@ local function objection(record, first, last, value, token, replaced)
 end
 
 -- Stores a lock. If the value already holds it, its TTL is never shortened, unless it is only a reservation (token 0).
-local function store(record, lock, stored, ttl_ms, own_token)
+local function store(lock, stored, ttl_ms, own_token)
   local left_ms = (own_token or 0) > 0 and redis.call('PTTL', lock) or 0
   if left_ms < tonumber(ttl_ms) then
     redis.call('SET', lock, stored, 'PX', ttl_ms)
   else
     redis.call('SET', lock, stored, 'KEEPTTL')
   end
-  if record.backups then
-    record.backups.note(lock, stored, math.max(left_ms, tonumber(ttl_ms)))
-  end
+  backups.note(lock, backups.lasting(lock, now_ms() + math.max(left_ms, tonumber(ttl_ms)), stored))
 end

@@ -43,11 +43,10 @@ export function findServerViolation(step: ServerStep): string | undefined {
   return broken ?? checkBackups(step, before, after) ?? checkCounters(step, before, after);
 }
 
-/** On a server that may evict keys, a lock that is stored or lengthened must have a backup that lasts as long. */
+/** A lock that is stored or lengthened must have a backup that lasts as long. */
 function checkBackups(step: ServerStep, before: View, after: View): string | undefined {
-  const record = step.after.find(({ key }) => key === step.keys[0]);
   // touch.lua leaves that to a second call, which the client's invariants require.
-  if (fieldOf(record, 'evicts') !== '1' || step.script === 'touch') return undefined;
+  if (step.script === 'touch') return undefined;
   const backups = backupsIn(step.after, step.nowMs);
   const isUnchanged = ({ key, value, untilMs }: StoredLock) =>
     before.locks.some((lock) => lock.key === key && lock.value === value && lock.untilMs === untilMs);
@@ -56,7 +55,7 @@ function checkBackups(step: ServerStep, before: View, after: View): string | und
       (backup) =>
         backup.key === key &&
         backup.expiresAtMs >= untilMs &&
-        (token === undefined || backup.words[0] === `${value}|${token}`),
+        backup.words.includes(token === undefined ? value : `${value}|${token}`),
     );
   const isExposed = (lock: StoredLock) => lock.token !== 0 && !isUnchanged(lock) && !isBackedUp(lock);
   return after.locks.some(isExposed) ? 'stores a lock without a backup' : undefined;

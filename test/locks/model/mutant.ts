@@ -102,11 +102,30 @@ interface AuditedMutant {
 const PAUSED_HOLDER = { setup: [...WARM, 'c1 tries to acquire', 'c1 is paused'] };
 
 const EVICTION_MUTANTS: readonly (readonly [name: string, ScenarioName, Edit])[] = [
-  ['no restore before a grant', 'eviction, one server', ['backups.restore(3, #KEYS, 3)', '', 'acquire']],
-  ['no restore for a waiter', 'eviction, hand-over', ['record.backups.restore(first, last, 3)', '', 'wait']],
-  ['no backup of an extension', 'eviction, one server', ['record.backups.note(KEYS[i])', '', 'extend']],
-  ['no backup of a hand-over', 'eviction, hand-over', ['record.backups.note(lock)', '', 'release']],
-  ['no backup of a reader', 'eviction, readers', ['record.backups.note(lock)', '', 'share']],
+  ['no restore before a grant', 'eviction, one server', ['backups.restore(record)', '', 'acquire']],
+  ['no restore for a waiter', 'eviction, hand-over', ['backups.restore(record)', '', 'wait']],
+  ['no backup of an extension', 'eviction, one server', ['backups.note(KEYS[i])', '', 'extend']],
+  ['no backup of a hand-over', 'eviction, hand-over', [/backups.note\(lock, backup_fields.*/, '', 'release']],
+  [
+    'no backup of a reader',
+    'eviction, readers',
+    ['backups.note_reader(lock, value, deadline, now)', '', 'share'],
+  ],
+  [
+    'every missing lock counts as deleted',
+    'eviction is turned on and off',
+    ['stamp == eviction_stamp(', 'true or eviction_stamp('],
+  ],
+  [
+    'a lock from before the stamp counts as deleted',
+    'eviction is turned on and off, and a new process checks the server',
+    ['> tonumber(high)', '> 0'],
+  ],
+  [
+    'an outdated sighting dates an eviction',
+    'eviction of a record on a cluster, after an earlier eviction',
+    ["string.match(stored, '^.*@') ~= string.match(sighting, '^.*@')", "stored == ''", 'evictions'],
+  ],
   [
     'no backup of an extension on a cluster',
     'eviction, renewals on a cluster',
@@ -115,7 +134,7 @@ const EVICTION_MUTANTS: readonly (readonly [name: string, ScenarioName, Edit])[]
   [
     'no grace period for an evicted record',
     'eviction of the record',
-    ['if may_have_evicted_record(server) then', 'if false then'],
+    ['last_eviction_ms(server, client) or 0', '0'],
   ],
 ];
 
@@ -198,7 +217,7 @@ export const AUDITED_MUTANTS: readonly AuditedMutant[] = [
   ),
   {
     name: 'no backup of an adoption',
-    subject: { scripts: editScripts([/record.backups.note\(lock, stored, .*/, '', 'adopt']) },
+    subject: { scripts: editScripts([/backups.note\(lock, backups.lasting\(lock, now_ms.*/, '', 'adopt']) },
     scenario: scenarioOf('eviction, tickets', 'small'),
     breaks: 'holders keep their locks',
   },

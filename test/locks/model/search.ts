@@ -286,7 +286,6 @@ export function start(
       jobAtMs: undefined,
       hasLoss: false,
       hasLostRequest: false,
-      hasEvictedReaders: false,
       restored: [],
       loss: 'none',
       trusted: [],

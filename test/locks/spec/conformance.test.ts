@@ -14,7 +14,7 @@ const REPLIES = {
   acquire: 'granted held released amnesiac quarantined unrecovered unchecked',
   adopt: 'granted lost released quarantined',
   extend: 'extended lost contested unchecked',
-  check: 'checked needs-facts needs-slots UNSUPPORTED',
+  check: 'checked needs-facts needs-slots needs-evictions UNSUPPORTED',
   inspect: 'voting amnesiac quarantined unrecovered',
   'touch-backup': 'extended lost released',
   retire: 'retired unchanged',

@@ -24,8 +24,10 @@ export const WRITER = '!';
 export interface Resource {
   name: string;
   lock?: Lock | undefined;
-  /** The lock's backup copy, which is a field of the record. That of a read lock names no holder. */
-  backup?: { holder?: { value: string; token: number }; endsAtMs: number } | undefined;
+  /** The lock's backup copy, which is a field of the record. That of a read lock names no holder, but says whether all readers are listed. */
+  backup?: { holder?: { value: string; token: number }; endsAtMs: number; isListed?: boolean } | undefined;
+  /** The deadlines of the readers that the record lists. */
+  listedReaders?: Map<string, number> | undefined;
   counter?: (Expiring & { token: number }) | undefined;
   /** The largest token that a holder has confirmed in this grace period. */
   confirmed?: (Expiring & { token: number }) | undefined;
@@ -49,9 +51,7 @@ export interface Waiter {
 
 /** The record. A server that has `until` is in a grace period. check/record.lua explains each field. */
 export type RecordFields = Partial<Expiring> & {
-  [Field in 'high' | 'floor' | 'since' | 'until' | 'grace' | 'ended' | 'doubt' | 'evicts']?:
-    | number
-    | undefined;
+  [Field in 'high' | 'floor' | 'since' | 'until' | 'grace' | 'ended' | 'doubt']?: number | undefined;
 } & {
   [Field in
     | 'why'
@@ -68,6 +68,7 @@ export type RecordFields = Partial<Expiring> & {
     | 'replaces'
     | 'former'
     | 'setup'
+    | 'unevicted'
     | 'identity'
     | 'asker'
     | 'quorum'
@@ -83,6 +84,8 @@ export interface State {
   /** Clients that trust the data have their own witness. */
   witnesses: { memory?: Witness | undefined; tokens?: Witness | undefined };
   resources: Resource[];
+  /** The first sighting of each node's eviction stamp. */
+  sightings: Record<string, string>;
 }
 
 /** What a script can find out about the process that it runs in. */
@@ -104,7 +107,9 @@ export interface Host {
   hasAof: boolean;
   /** Its `maxmemory-policy`, if it says. */
   evictionPolicy: string | undefined;
-  hasEvicted: boolean;
+  evictionCount: number;
+  /** Whether CONFIG RESETSTAT has cleared that count. */
+  wasReset: boolean;
   wasFlushed: boolean;
   cluster: { node: string; nodeEpoch: number | undefined; epoch: number } | undefined;
   /** The clients that listen for their turn, and the number that listen for any release. Unknown without PUBSUB. */
@@ -141,19 +146,33 @@ export function run(state: State, host: Host, client: Client, request: (server: 
 }
 
 /** Lets time pass, and removes what has expired or is empty. */
-export function pass({ nowMs: before, record, witnesses, resources }: State, ms: number): State {
+export function pass({ nowMs: before, record, witnesses, resources, sightings }: State, ms: number): State {
   const nowMs = before + ms;
   const live = <T extends Partial<Expiring>>(key: T | undefined, size = 1) =>
     size > 0 && (key?.expiresAtMs ?? nowMs) >= nowMs ? key : undefined;
   return {
     nowMs,
+    sightings,
     record: live(record) ?? {},
     witnesses: { memory: live(witnesses.memory), tokens: live(witnesses.tokens) },
     resources: resources.map(
-      ({ name, lock, backup, counter, confirmed, tombstones, queue, line, schedule, job }) => ({
+      ({
+        name,
+        lock,
+        backup,
+        listedReaders,
+        counter,
+        confirmed,
+        tombstones,
+        queue,
+        line,
+        schedule,
+        job,
+      }) => ({
         name,
         lock: live(lock, lock?.kind === 'shared' ? lock.deadlines.size : 1),
         backup: live(record) && backup,
+        listedReaders: live(record) && listedReaders,
         counter: live(counter),
         confirmed: live(confirmed),
         tombstones: new Map([...tombstones].filter(([, tombstone]) => live(tombstone))),
@@ -211,7 +230,7 @@ export function isChecked(server: Server): boolean {
   }[client.sign];
   if (client.restart === 'nothing') return isSameData && record.high !== undefined && Boolean(record.floor);
   const isCheckedByEqual = record[policyFieldOf(client)] === `${record.since} ${record.grace}`;
-  return isSameData && isCheckedByEqual && record.evicts !== undefined && membershipOf(server) !== 'unproven';
+  return isSameData && isCheckedByEqual && membershipOf(server) !== 'unproven';
 }
 
 /** Returns the reply to every request for a new lock while the server must not grant any. */

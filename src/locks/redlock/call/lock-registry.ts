@@ -69,11 +69,6 @@ export class LockRegistry implements HeldLockOwner {
 
   onReconnect(instance: number): void {
     this.#reconnectedAtMs = this.#services.context.settings.world.monotonicMs();
-    this.confirmAll(instance);
-  }
-
-  /** Confirms every lock, which also writes its backup on a server that may evict keys. */
-  confirmAll(instance: number): void {
     const confirmers = this.#work.listLocks().map(({ upkeep }) => upkeep.ensureConfirmer());
     this.watcher.onReconnect(instance, confirmers);
   }

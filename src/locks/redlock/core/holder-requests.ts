@@ -42,7 +42,7 @@ export class Holder {
     if (!hasCluster) return { ...reclaiming, claim, ttlMs, isAcquisition: false };
     const reclaimIfLost = ifLost(reclaiming);
     const fallback = (reply: ExtendReply | Failure, server: AnsweringServer) => {
-      if (reply.kind !== 'extended' || !server.mayEvict) return reclaimIfLost(reply);
+      if (reply.kind !== 'extended') return reclaimIfLost(reply);
       const backup = touchBackup(claim, { action: 'extend', amount: ttlMs }, server);
       return { ...backup, parse: parseExtended, fallback: reclaimIfLost };
     };

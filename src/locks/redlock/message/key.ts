@@ -79,6 +79,11 @@ export function restartRecordKey(prefix: string, tag?: string): string {
   return tag === undefined ? `${prefix}record` : `${prefix}record:{${tag}}`;
 }
 
+/** Returns the key in which a cluster's clients date its nodes' evictions (see evictions.lua). */
+export function evictionsKey(prefix: string): string {
+  return `${prefix}evictions`;
+}
+
 /**
  * Returns the witness key, which reveals whether the data has been reloaded or copied (see part/witness.lua). Clients
  * that trust the data have their own, so that they don't hide a restart from the others.

@@ -28,8 +28,6 @@ export interface Request<Reply extends ScriptReply = ScriptReply> {
 
 /** The server that has answered a request. */
 export interface AnsweringServer {
-  /** Whether it may evict keys, so that its records keep a backup copy of each lock (part/backup.lua). */
-  readonly mayEvict: boolean;
   restartRecordKeyFor(key: string): string;
 }
 

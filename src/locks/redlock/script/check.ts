@@ -23,15 +23,17 @@ export const CHECK = {
     'disconnected_ms',
     'setup',
     'last_term',
+    'evictions',
   ],
 } as const;
 
-const KINDS = ['checked', 'needs-facts', 'needs-slots', 'needs-database'] as const;
+const KINDS = ['checked', 'needs-facts', 'needs-slots', 'needs-database', 'needs-evictions'] as const;
 
 export interface CheckReply {
   /**
    * Only `checked` is final. Otherwise the client must run the script again: with `ServerInfo` after `needs-facts`, once it
-   * has checked the hash slots that it knows after `needs-slots`, or once it has restored its database after `needs-database`.
+   * has checked the hash slots that it knows after `needs-slots`, once it has restored its database after `needs-database`, or
+   * with the answer of evictions.lua after `needs-evictions`.
    */
   readonly kind: (typeof KINDS)[number];
   readonly availableDetections: string;
@@ -43,8 +45,8 @@ export interface CheckReply {
   /** The cluster node's ID and its term as a master, which changes with every promotion. */
   readonly nodeTerm: string;
   readonly clusterEpoch: number;
-  /** Whether the server may evict keys, so that its record keeps a copy of each lock. */
-  readonly mayEvict: boolean;
+  /** The argument for evictions.lua. */
+  readonly evictionSighting: string;
   /** The time left of the grace period that a reconnect has started on a server without an identity. */
   readonly doubtLeftMs: number;
   /** A different `setup` that another client is using, or an empty string. */
@@ -80,7 +82,7 @@ function parseChecked(answer: Answer): CheckReply | undefined {
     graceLeftMs: Number(field('grace_left_ms')),
     nodeTerm: field('node_term'),
     clusterEpoch: Number(field('epoch')),
-    mayEvict: field('evicts') === 'yes',
+    evictionSighting: field('evictions'),
     doubtLeftMs: Number(field('doubt_left_ms')),
     otherSetup: field('other_setup'),
     traits: findField(answer, 'traits')?.split(',') ?? [],

@@ -7,6 +7,7 @@ import { ACQUIRE } from './acquire.ts';
 import { ADMIT } from './admit.ts';
 import { ADOPT } from './adopt.ts';
 import { CHECK } from './check.ts';
+import { EVICTIONS } from './evictions.ts';
 import { EXTEND } from './extend.ts';
 import { IDENTIFY } from './identify.ts';
 import { INSPECT } from './inspect.ts';
@@ -27,7 +28,7 @@ import { WANT } from './want.ts';
 
 export const DEFINITIONS = [
   ...[ACQUIRE, SHARE, WAIT, ADOPT, JOIN, RAISE, WANT, QUEUE, EXTEND, TOUCH, TOUCH_BACKUP, RELEASE, UNLOCK],
-  ...[PEEK, SCAN, SCHEDULE, CHECK, INSPECT, ADMIT, RETIRE, IDENTIFY],
+  ...[PEEK, SCAN, SCHEDULE, CHECK, INSPECT, ADMIT, RETIRE, IDENTIFY, EVICTIONS],
 ] as const satisfies readonly ScriptDefinition[];
 
 export type ScriptName = (typeof DEFINITIONS)[number]['name'];

@@ -35,7 +35,7 @@ export function migratingReleaseRequest(claim: Claim): Request<ReleaseReply> {
   return {
     ...lockKeyOnlyReleaseRequest(claim),
     fallback: (reply, server) =>
-      server.mayEvict && reply.kind === 'released'
+      reply.kind === 'released'
         ? { ...touchBackup(claim, { action: 'release', amount: reply.count }, server), parse: parseReleased }
         : undefined,
   };
@@ -46,7 +46,7 @@ export function rebuiltExtendRequest(claim: Claim, ttlMs: number): LeaseRequest<
   return {
     ...lockKeyOnlyExtendRequest(claim, ttlMs),
     fallback: (reply, server) =>
-      server.mayEvict && reply.kind === 'extended'
+      reply.kind === 'extended'
         ? { ...touchBackup(claim, { action: 'extend-if-any', amount: ttlMs }, server), parse: parseExtended }
         : undefined,
   };

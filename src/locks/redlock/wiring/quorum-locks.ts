@@ -62,7 +62,6 @@ export class QuorumLocks {
       {
         onReconnect: (instance) => this.#onReconnect(instance),
         onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
-        onEvictionEnabled: (instance) => this.#calls.registry.confirmAll(instance),
         isInUse: () => this.#isInUse(),
         onReachable: () => this.#services.outage.wakeAll(),
       },

@@ -90,7 +90,7 @@ local function via(call)
 end
 local redis = {
   call = via(real.call), pcall = via(real.pcall), set_repl = function(mode) repl = mode end,
-  error_reply = function(text) return text end,
+  sha1hex = real.sha1hex, error_reply = function(text) return text end,
   REPL_ALL = real.REPL_ALL, REPL_AOF = real.REPL_AOF, REPL_NONE = real.REPL_NONE,
 }
 local function script()

@@ -24,7 +24,7 @@ const MISTAKES = [
   {
     name: 'an extension on a cluster leaves out the backup',
     file: 'core/holder-requests.ts',
-    edit: ['!server.mayEvict', 'true'],
+    edit: ["reply.kind !== 'extended'", 'true'],
     scenario: 'eviction, renewals on a cluster',
   },
 ] as const;

@@ -63,7 +63,7 @@ export function drawScenario(random: SeededRandom, name: string): Scenario {
   for (const kind of ['close', 'restart after silence'] as const)
     if (random.chance(0.15)) moves.add(kind).add('try long').add('roll back');
   if (deployment.limit !== undefined) moves.add('fill').add('try long');
-  if (deployment.eviction !== 'noeviction') moves.add('evict');
+  if (deployment.eviction !== 'noeviction' || moves.has('change policy')) moves.add('evict');
   // With `maxTtlMs`, the first wait takes a minute.
   const warmUp = [
     ...(hidesUptime(deployment) ? [...FIRST_WAIT, '40000 ms pass'] : []),

@@ -41,6 +41,10 @@ export function recordKeyOf({ libraries, isCluster }: Deployment, lockKey: strin
   return isCluster ? `${prefix}record:{${lockKey.replace('}', '').slice(-1)}}` : `${prefix}record`;
 }
 
+export function policyOf({ eviction }: Deployment, { policy }: ServerProcess): Deployment['eviction'] {
+  return policy ?? eviction;
+}
+
 export function runIdOf({ run }: ServerProcess): string {
   return `a${run}`;
 }
@@ -56,8 +60,8 @@ export function infoOf(deployment: Deployment, process: ServerProcess, nowMs: nu
     uptime_in_seconds: seconds(nowMs) - seconds(startedAtMs),
     used_memory: 1_000_000,
     maxmemory: 0,
-    maxmemory_policy: deployment.eviction,
-    evicted_keys: process.hasEvicted === true ? 1 : 0,
+    maxmemory_policy: policyOf(deployment, process),
+    evicted_keys: process.evictions ?? 0,
     rdb_last_load_keys_loaded: loadedKeys,
     aof_enabled: hasAof(deployment) ? 1 : 0,
     total_net_repl_input_bytes: wasReplica ? 900 : 0,
@@ -108,7 +112,7 @@ export function hostKeyOf(
   nowMs: number,
   channels: readonly string[],
 ): string {
-  const { identity, isCluster, eviction } = deployment;
-  const { hasEvicted, machine, run, startedAtMs, loadedKeys, epoch, term, wasReplica, clockMs } = process;
-  return `${nowMs} ${identity} ${eviction} ${hasEvicted} ${isCluster} ${hasAof(deployment)} ${rateOf(deployment, 'servers')} ${machine} ${run} ${startedAtMs} ${loadedKeys} ${epoch} ${term} ${wasReplica} ${clockMs} ${channels}`;
+  const { identity, isCluster } = deployment;
+  const { evictions, machine, run, startedAtMs, loadedKeys, epoch, term, wasReplica, clockMs } = process;
+  return `${nowMs} ${identity} ${policyOf(deployment, process)} ${evictions} ${isCluster} ${hasAof(deployment)} ${rateOf(deployment, 'servers')} ${machine} ${run} ${startedAtMs} ${loadedKeys} ${epoch} ${term} ${wasReplica} ${clockMs} ${channels}`;
 }

@@ -151,7 +151,7 @@ function faultIn(run: Run, client: number, report: Report): readonly [Property, 
   // So can one that finds both the lock and the record evicted, before a confirmation has reclaimed it.
   const hasEvictedRecord =
     setting.eviction === 'allkeys-lru' &&
-    state.servers.some(({ master, hasLostData }) => master.hasEvicted && hasLostData);
+    state.servers.some(({ master, hasLostData }) => master.evictions !== undefined && hasLostData);
   if (report.kind === 'lost' && report.isFoundByRelease && hasEvictedRecord) return undefined;
   if (report.kind === 'lost')
     return mayBeLost(state.ledger, report.hold)
@@ -188,9 +188,7 @@ function isLateAfterLoss({ state }: Run, hold: Hold): boolean {
 
 /** `tolerate` keeps others out, but without a grace period the holder can't reclaim its lock. */
 function mayBeLost(ledger: Ledger, hold: Hold): boolean {
-  return (
-    isTargeted(ledger, hold) || hasSkippedGrace(ledger, hold) || (hold.isShared && ledger.hasEvictedReaders)
-  );
+  return isTargeted(ledger, hold) || hasSkippedGrace(ledger, hold);
 }
 
 /** Whether `using` may throw although its callback has returned in time. */

@@ -2,6 +2,7 @@
 import type { ClientState } from '../machine/client.ts';
 import type { Input, Request } from '../machine/protocol.ts';
 import type { Dataset } from '../machine/server.ts';
+import type { Deployment } from './setting.ts';
 
 /** One process of a Redis server. */
 export interface ServerProcess {
@@ -21,8 +22,10 @@ export interface ServerProcess {
   readonly hasTakenOver?: true | undefined;
   /** Whether it had its own record before it took over. If that is older than the old server's, it looks like a failback. */
   readonly wasUsed?: boolean | undefined;
-  /** Whether it has evicted a key. */
-  readonly hasEvicted?: boolean | undefined;
+  /** The number of keys that it has evicted. */
+  readonly evictions?: number | undefined;
+  /** Its `maxmemory-policy`, if an operator has changed the deployment's. */
+  readonly policy?: Deployment['eviction'] | undefined;
   /** The offset of its clock. */
   readonly clockMs: number;
 }
@@ -118,8 +121,6 @@ export interface Ledger {
   readonly hasLoss: boolean;
   /** Whether a request has been dropped without an error, or has arrived after its connection was reset. */
   readonly hasLostRequest: boolean;
-  /** Whether a read lock has been evicted, which aborts its readers. */
-  readonly hasEvictedReaders: boolean;
   /** The values of the locks that older data has brought back. */
   readonly restored: readonly string[];
   /** The worst data loss so far: a server has come back empty, or with data that is out of date. */
@@ -235,10 +236,11 @@ export function processKey({
   wasReplica,
   hasTakenOver,
   wasUsed,
-  hasEvicted,
+  evictions,
+  policy,
   clockMs,
 }: ServerProcess): string {
-  return `${data.id} ${machine} ${run} ${startedAtMs} ${loadedKeys} ${epoch} ${term} ${wasReplica} ${hasTakenOver} ${wasUsed} ${hasEvicted} ${clockMs}`;
+  return `${data.id} ${machine} ${run} ${startedAtMs} ${loadedKeys} ${epoch} ${term} ${wasReplica} ${hasTakenOver} ${wasUsed} ${evictions} ${policy} ${clockMs}`;
 }
 
 function requestKey(request: Request): string {

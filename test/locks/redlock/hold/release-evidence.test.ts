@@ -53,7 +53,12 @@ interface Fault {
 }
 
 const FAULTS: Readonly<Record<string, Fault>> = {
-  'volatile-lru': { cause: evictWith('volatile-lru') },
+  DEL: {
+    cause: ({ engines }) => {
+      for (const engine of engines)
+        for (const key of engine.call('KEYS', 'lock:[p{]*') as string[]) engine.call('DEL', key);
+    },
+  },
   'allkeys-lru': { cause: evictWith('allkeys-lru') },
   FLUSHALL: { cause: ({ everywhere }) => everywhere('FLUSHALL') },
   forceRelease: {
@@ -180,6 +185,21 @@ describe('in a random walk of short sections', () => {
           assert(error instanceof LockLost, 'a call resolved beside a second holder');
       }
       expect(countOverlaps(sections)).toBeGreaterThan(0);
+    },
+  );
+
+  it.each(
+    quickSample(
+      cases.filter(({ fault }) => fault === 'DEL'),
+      4,
+    ),
+  )(
+    'no holder of a $kind on $servers servers loses it while volatile-lru is turned on and off',
+    async ({ kind, servers }) => {
+      const cause = evictWith('volatile-lru');
+      const { sections, counted } = await walk(createService(servers), KINDS[kind]!, { cause });
+      const errors = sections.flatMap(({ error }) => error ?? []);
+      expect([countOverlaps(sections), counted.size, errors]).toEqual([0, 0, []]);
     },
   );
 });

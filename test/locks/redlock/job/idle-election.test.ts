@@ -45,5 +45,5 @@ it('sends as many commands a day as the manual says', async () => {
     await trueClock.advanceAsync(86_400);
     return node.receivedScriptNames.length * 1_000;
   };
-  expect([await addProcess(), await addProcess()]).toEqual([70_000, 159_000]);
+  expect([await addProcess(), await addProcess()]).toEqual([68_000, 154_000]);
 });

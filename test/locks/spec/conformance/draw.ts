@@ -133,7 +133,8 @@ export class Draw {
       hasAof: this.chance(0.3),
       hasAcl: this.chance(0.3),
       evictionPolicy: this.pick([undefined, 'noeviction', 'noeviction', 'volatile-lru', 'allkeys-lru']),
-      hasEvicted: this.chance(0.5),
+      evictionCount: this.pick([0, 0, 1, 7]),
+      wasReset: this.chance(0.15),
       wasFlushed: this.chance(0.2),
       cluster: cluster && {
         node: this.pick(['n1', 'n1', 'n12']),

@@ -1,11 +1,13 @@
 /** Translates the specification's states and hosts to Redis keys and INFO replies. */
+import { hash } from 'node:crypto';
 import type { ResourceKeys } from '../../../../src/locks/redlock/message/key.ts';
-import { type Entry, fieldOf, type Host as ScriptHost } from '../../model/machine/server.ts';
+import type { Entry, Host as ScriptHost } from '../../model/machine/server.ts';
 import type { Expiring, Host, Resource, State, Witness } from '../state.ts';
 import { PERMIT_WAITERS } from './draw.ts';
 import { encodeJobs } from './job.ts';
 
 export const RECORD = 'lock:record';
+export const SIGHTINGS = 'lock:evictions';
 const FIELD_NAMES: Readonly<Record<string, string>> = { tokenId: 'token-id', tokenTerm: 'token-term' };
 
 /** The keys are spelled out here, because released clients must find the same ones. */
@@ -24,15 +26,17 @@ export const lineKeysOf = (name: string) => ({
   livenessKey: `lock:alive:{${name}}`,
 });
 
-export function encodeState({ record, witnesses, resources }: State, isPlain: boolean): readonly Entry[] {
+export function encodeState(
+  { record, witnesses, resources, sightings }: State,
+  isPlain: boolean,
+): readonly Entry[] {
   const { expiresAtMs = -1, ...fields } = record;
   const pairs = Object.entries(fields).flatMap(([name, value]) =>
     value === undefined || value === '' ? [] : [[FIELD_NAMES[name] ?? name, String(value)]],
   );
-  for (const { name, backup } of resources) {
-    const content = backup?.holder ? `${backup.holder.value}|${backup.holder.token}` : 'readers';
-    if (backup) pairs.push([`held:${keysOf(name, isPlain).lock}`, `${backup.endsAtMs} ${content}`]);
-  }
+  for (const resource of resources)
+    pairs.push(...encodeBackups(resource, keysOf(resource.name, isPlain).lock));
+  const sightingWords = Object.entries(sightings).sort().flat();
   const entries: Entry[] = [
     ...(pairs.length > 0
       ? [{ key: RECORD, type: 'hash', words: pairs.sort().flat(), expiresAtMs } as const]
@@ -40,13 +44,11 @@ export function encodeState({ record, witnesses, resources }: State, isPlain: bo
     ...Object.entries(witnesses).flatMap(([name, witness]) => encodeWitness(name, witness)),
     ...resources.flatMap((resource) => encodeResource(resource, keysOf(resource.name, isPlain))),
     ...encodeJobs(resources),
+    ...(sightingWords.length > 0
+      ? [{ key: SIGHTINGS, type: 'hash', words: sightingWords, expiresAtMs: -1 } as const]
+      : []),
   ];
   return entries.sort((a, b) => (a.key < b.key ? -1 : 1));
-}
-
-/** Makes the next backup that a script writes begin a sweep. */
-export function withSweepDue(entry: Entry): Entry {
-  return fieldOf(entry, 'evicts') === '1' ? { ...entry, words: [...entry.words, 'sweep', '0 15'] } : entry;
 }
 
 /**
@@ -57,9 +59,28 @@ export function withoutIdleFields(entry: Entry, nowMs: number): Entry {
   const { type, words } = entry;
   const isIdle = (field = '', value = '') =>
     value === '' || field === 'sweep' || (field.startsWith('held:') && Number.parseInt(value, 10) <= nowMs);
-  return type === 'hash'
-    ? { ...entry, words: words.filter((_, at) => !isIdle(words[at & ~1], words[at | 1])) }
-    : entry;
+  if (type !== 'hash') return entry;
+  const kept = words.filter((_, at) => !isIdle(words[at & ~1], words[at | 1]));
+  return {
+    ...entry,
+    words: kept.map((word, at) => (kept[at - 1]?.startsWith('held: ') ? withLiveReaders(word, nowMs) : word)),
+  };
+}
+
+function withLiveReaders(list: string, nowMs: number): string {
+  const readers = list.match(/ \d+ \S+/g)?.filter((each) => Number.parseInt(each, 10) > nowMs) ?? [];
+  return Number.parseInt(list, 10) + readers.sort().join('');
+}
+
+function encodeBackups({ backup, listedReaders = new Map() }: Resource, lock: string): string[][] {
+  const bucketOf = ([value]: [string, number]) => Number.parseInt(hash('sha1', value).slice(0, 2), 16) % 64;
+  const lists = [...Map.groupBy(listedReaders, bucketOf)].map(([bucket, readers]) => [
+    `held: ${bucket} ${lock}`,
+    [Math.max(...readers.map(([, ms]) => ms)), ...readers.flatMap(([value, ms]) => [ms, value])].join(' '),
+  ]);
+  if (backup === undefined) return lists;
+  const content = backup.holder ? `${backup.holder.value}|${backup.holder.token}` : 'readers';
+  return [...lists, [`held:${lock}`, `${backup.isListed ? 0 : ''}${backup.endsAtMs} ${content}`]];
 }
 
 function encodeWitness(name: string, witness: Witness | undefined): readonly Entry[] {
@@ -96,7 +117,7 @@ function encodeResource(resource: Resource, keys: ResourceKeys): readonly Entry[
     ...sortedSet(
       keys.queue,
       queue,
-      waiters.map((each) => [`${each.client} ${each.ttlMs} 0${each.queuedAtMs} ${each.value}`, each.ticket]),
+      waiters.map((each) => [`${each.client} ${each.ttlMs} 00${each.queuedAtMs} ${each.value}`, each.ticket]),
     ),
     ...sortedSet(
       queueKey,
@@ -146,7 +167,8 @@ export function encodeInfo(host: Host, variant: number): string {
     aof_current_size: 2_000_000,
     maxmemory: variant % 3 === 0 ? 0 : 1_000,
     maxmemory_policy: evictionPolicy,
-    evicted_keys: host.hasEvicted ? 7 : 0,
+    evicted_keys: host.evictionCount,
+    'cmdstat_config|resetstat': host.wasReset ? 'calls=1,usec=9' : undefined,
     cmdstat_flushall: `calls=${Number(host.wasFlushed)},usec=9`,
     aof_enabled: Number(hasAof),
     total_net_repl_input_bytes: inputBytes,

@@ -35,6 +35,7 @@ const THEMES: readonly (readonly Kind[])[] = [
   ['acquire', 'adopt', 'adopt', 'undo', 'undo', 'release', 'time'],
   ['acquire', 'share', 'extend', 'extend', 'extend', 'extend', 'release', 'restart', 'time'],
   ['acquire', 'share', 'extend', 'release', 'touch', 'touch backup', 'peek', 'evict', 'evict', 'time'],
+  ['share', 'share', 'extend', 'release', 'touch', 'touch backup', 'evict', 'other version', 'time'],
   ['acquire', 'wait', 'adopt', 'undo', 'raise', 'copy', 'release', 'unlock', 'evict', 'evict', 'time'],
   ['check', 'check', 'check', 'restart', 'reload', 'failback', 'other version', 'time'],
   ['check', 'check', 'check', 'restart', 'inspect', 'admit', 'admit', 'acquire', 'other version', 'time'],
@@ -54,6 +55,7 @@ const EMPTY: State = {
   nowMs: 1_800_000_000_000,
   record: {},
   witnesses: {},
+  sightings: {},
   resources: ['p', 'q', 'r'].map((name) => ({ name, tombstones: new Map() })),
 };
 
@@ -168,7 +170,7 @@ class Walk {
     if (!isSameProcess) session.host = draw.process(session.host);
   }
 
-  /** Removes a lock, or less often another key. */
+  /** Removes a lock, or less often another key. If the server doesn't count that as an eviction, it was a DEL. */
   #evict(draw: Draw): void {
     const state = structuredClone(this.session.state);
     const resource = draw.pick([state.resources[0]!, ...state.resources]);
@@ -177,6 +179,8 @@ class Walk {
     else if (key === 'tombstones') resource.tombstones.clear();
     else resource[key] = undefined;
     this.session.state = pass(state, 0);
+    const { host } = this.session;
+    if (draw.chance(0.5)) this.session.host = { ...host, evictionCount: host.evictionCount + 1 };
   }
 
   /** Announces a move or ends a pause, with the fields that check.lua and admit.lua read. */
@@ -192,18 +196,18 @@ class Walk {
   /**
    * The `redlock` package stores a lock without a token, and tidelock 0.1 notes the run ID in its own field. Up to 0.5, a
    * cheap client writes `high` without dating the record, another then dates it with 0, and a recovery leaves no `begun`.
-   * Up to 0.6, a loss that is found late leaves no `why`. Up to 0.16, a check leaves no `evicts`.
+   * Up to 0.6, a loss that is found late leaves no `why`. 0.17 doesn't list its readers.
    */
   #writeAsOtherVersion(draw: Draw): void {
     const state = structuredClone(this.session.state);
     const resource = draw.pick(state.resources);
     const { record } = state;
-    const field = draw.pick(['since', 'begun', 'run', 'why', 'evicts', 'none', 'none']);
+    const field = draw.pick(['since', 'begun', 'run', 'why', 'readers', 'readers', 'none', 'none']);
     if (record.high === undefined) record.high = state.nowMs;
     else if (field === 'since') record.since ??= 0;
     else if (field === 'begun') Object.assign(record, { begun: undefined, mark: undefined });
     else if (field === 'why') record.why = undefined;
-    else if (field === 'evicts') record.evicts = undefined;
+    else if (field === 'readers') resource.backup &&= { ...resource.backup, isListed: false };
     else if (field === 'run') record.run = this.session.host.id;
     else
       resource.lock ??= {

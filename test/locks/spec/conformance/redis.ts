@@ -36,7 +36,7 @@ local function on_clock(call)
   end
 end
 local redis = {
-  call = on_clock(server.call), pcall = on_clock(server.pcall),
+  call = on_clock(server.call), pcall = on_clock(server.pcall), sha1hex = server.sha1hex,
   REPL_ALL = server.REPL_ALL, REPL_AOF = server.REPL_AOF, REPL_NONE = server.REPL_NONE,
 }`;
 

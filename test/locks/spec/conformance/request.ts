@@ -6,6 +6,7 @@ import type { Request } from '../../../../src/locks/redlock/message/request.ts';
 import { acquireRequest } from '../../../../src/locks/redlock/script/acquire.ts';
 import { admitRequest } from '../../../../src/locks/redlock/script/admit.ts';
 import { adoptRequest, undoAdoptionRequest } from '../../../../src/locks/redlock/script/adopt.ts';
+import { evictionsRequest } from '../../../../src/locks/redlock/script/evictions.ts';
 import { extendRequest, parseExtended } from '../../../../src/locks/redlock/script/extend.ts';
 import { identifyRequest } from '../../../../src/locks/redlock/script/identify.ts';
 import { inspectRequest } from '../../../../src/locks/redlock/script/inspect.ts';
@@ -28,7 +29,7 @@ import {
   waitRequest,
 } from '../../../../src/locks/redlock/script/wait.ts';
 import { writerWaitingRequest } from '../../../../src/locks/redlock/script/want.ts';
-import { touchBackup } from '../backup.ts';
+import { dateEvictions, touchBackup } from '../backup.ts';
 import * as spec from '../lock.ts';
 import { line, scan } from '../queue.ts';
 import { type Admission, admit, identify, inspect } from '../restart.ts';
@@ -222,11 +223,7 @@ export const REQUESTS = {
   'touch backup': kind(0.8, (c, draw) => {
     const action = draw.pick(['extend', 'extend-if-any', 'release'] as const);
     const amount = action === 'release' ? draw.pick([0, 1]) : c.ttlMs;
-    const request = touchBackupRequest(
-      c.claim,
-      { action, amount },
-      { mayEvict: true, restartRecordKeyFor: () => RECORD },
-    );
+    const request = touchBackupRequest(c.claim, { action, amount }, { restartRecordKeyFor: () => RECORD });
     const parse = action === 'release' ? parseReleased : parseExtended;
     return [{ ...request, parse }, (server) => touchBackup(server, c.on(server), action, amount)];
   }),
@@ -264,6 +261,14 @@ export const REQUESTS = {
     const list = { readAtMs: draw.state.nowMs, mayBeSilent: 1, identities: ['x', 'y', value] };
     const request = identifyRequest(value, draw.pick([list, undefined]));
     return [request, (server) => identify(server, value, request.args[1]!)];
+  }),
+  evictions: kind(0, (_, draw) => {
+    const [node, sighting] = [
+      draw.pick(['n1', 'n12']),
+      `p1//allkeys-lru/${draw.pick([1, 12])}@${draw.state.nowMs}`,
+    ];
+    const request = evictionsRequest(node, sighting);
+    return [request, (server) => dateEvictions(server, node, sighting)];
   }),
   admit: (draw) => admission(drawAdmission(draw)),
 } satisfies Record<string, Drawer>;

@@ -20,8 +20,8 @@ import {
   keysOf,
   lineKeysOf,
   RECORD,
+  SIGHTINGS,
   withoutIdleFields,
-  withSweepDue,
 } from './encode.ts';
 import type { DrawnRequest } from './request.ts';
 
@@ -58,7 +58,6 @@ export class Session {
   readonly seen = new Set<string>();
   readonly #implementation: Implementation;
   #variant = 0;
-  #calls = 0;
 
   constructor(implementation: Implementation, state: State, host: Host, isPlain: boolean) {
     this.#implementation = implementation;
@@ -114,7 +113,7 @@ export class Session {
         assert.equal(kind === 'down', answers[i]?.[0] === 'broken');
       return answers;
     };
-    const { keys, args } = buildCallArguments(request, head, RECORD, 0);
+    const { keys, args } = buildCallArguments(request, head, name === 'evictions' ? SIGHTINGS : RECORD, 0);
     const restoreAll = (server: Server) => {
       for (const { resourcesIn } of batch) restore(server, name, resourcesIn?.(server) ?? []);
       return [];
@@ -143,7 +142,7 @@ export class Session {
     const scriptHost = encodeHost(host, state, isPlain, this.#variant);
     const { reply, published, entries } = await implementation.evaluate(
       implementation.scripts[name],
-      this.#calls++ % 2 === 0 ? before.map(withSweepDue) : before,
+      before,
       call,
       scriptHost,
     );
