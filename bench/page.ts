@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import type { Grid } from './part/table.ts';
 
 const PAGES = ['docs/performance.md', 'bench/README.md'];
-const LOCK_LIBRARIES = '^(tidelock($|, `using|, `volatile|, permits|/)|redlock 5|redis-semaphore)';
+const LOCK_LIBRARIES = '^(tidelock($|, `using|, permits|/)|redlock 5|redis-semaphore)';
 const AUTO_PIPELINING = ', auto-pipelining';
 const WARM_WORKLOADS = 'distant|warm|busy';
 const RATE_TITLES = ['With a round trip', 'On loopback', '64 names at once', '512 names, 20 ms of work'];

@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
 import type { Redlock } from 'tidelock/redlock';
 import { median } from '../part/table.ts';
-import { MAY_EVICT, readServerMicros, startServers } from './setup.ts';
+import { readServerMicros, startServers } from './setup.ts';
 
 const { values, positionals } = parseArgs({
   options: {
@@ -25,7 +25,7 @@ const { values, positionals } = parseArgs({
 const WORKLOADS = {
   plain: { servers: 1, clients: 1, callers: 1, locksEach: 400, isContended: false },
   'plain, 64 at once': { servers: 1, clients: 1, callers: 64, locksEach: 40, isContended: false },
-  'plain, volatile-lru': { servers: 1, clients: 1, callers: 1, locksEach: 400, isContended: false },
+  'read lock': { servers: 1, clients: 1, callers: 1, locksEach: 400, isContended: false },
   contended: { servers: 1, clients: 8, callers: 1, locksEach: 25, isContended: true },
   quorum: { servers: 3, clients: 1, callers: 1, locksEach: 200, isContended: false },
   'quorum, 64 at once': { servers: 3, clients: 1, callers: 64, locksEach: 30, isContended: false },
@@ -39,6 +39,10 @@ const ROUNDS = 40;
 /** The CPU time of this process and of the servers, in microseconds per lock. */
 type Cost = readonly [client: number, server: number];
 
+const PARTS = ['client', 'Redis', 'both'];
+/** One for each of `PARTS`. */
+type Ratios = readonly number[];
+
 async function prepare(
   dist: string,
   name: keyof typeof WORKLOADS,
@@ -49,15 +53,19 @@ async function prepare(
     Redlock: typeof Redlock;
   };
   const connect = () => ports.slice(0, servers).map((port) => new Redis(port));
+  // Otherwise one build's locks would change the record that the other reads.
+  const prefix = dist === 'dist' ? 'own:' : 'old:';
   const admins = connect();
-  const all = Array.from({ length: clients }, () => new build.Redlock(connect()));
+  const all = Array.from({ length: clients }, () => new build.Redlock(connect(), { prefix }));
   const readMicros = async (): Promise<Cost> => {
     const each = await Promise.all(admins.map(readServerMicros));
     const { user, system } = process.cpuUsage();
     return [user + system, each.reduce((sum, micros) => sum + micros)];
   };
+  const options = { shared: name === 'read lock' };
   const loop = async (locks: Redlock, caller: number) => {
-    for (let i = 0; i < locksEach; i++) await locks.using(isContended ? 'hot' : `name-${caller}`, () => {});
+    for (let i = 0; i < locksEach; i++)
+      await locks.using(isContended ? 'hot' : `name-${caller}`, options, () => {});
   };
   return async () => {
     const before = await readMicros();
@@ -71,24 +79,22 @@ async function prepare(
 }
 
 /** Returns the median cost of this build, divided by that of the other in the same round. */
-async function compare(name: keyof typeof WORKLOADS): Promise<Cost> {
-  const servers = await startServers(
-    WORKLOADS[name].servers,
-    ...(name.includes('volatile') ? MAY_EVICT : []),
-  );
+async function compare(name: keyof typeof WORKLOADS): Promise<Ratios> {
+  const servers = await startServers(WORKLOADS[name].servers);
   const ports = servers.map(({ port }) => port);
   const [runOwn, runOther] = [
     await prepare('dist', name, ports),
     await prepare(positionals[0]!, name, ports),
   ];
-  const ratios: Cost[] = [];
+  const ratios: Ratios[] = [];
   for (let round = 0; round < WARM_ROUNDS + ROUNDS; round++) {
     const early = round % 2 === 0 ? await runOther() : undefined;
     const [own, other] = [await runOwn(), early ?? (await runOther())];
-    if (round >= WARM_ROUNDS) ratios.push([own[0] / other[0], own[1] / other[1]]);
+    if (round >= WARM_ROUNDS)
+      ratios.push([own[0] / other[0], own[1] / other[1], (own[0] + own[1]) / (other[0] + other[1])]);
   }
   for (const server of servers) server.stop();
-  return [median(ratios.map(([client]) => client)), median(ratios.map(([, server]) => server))];
+  return PARTS.map((_, part) => median(ratios.map((each) => each[part]!)));
 }
 
 if (values.child !== undefined) {
@@ -102,9 +108,8 @@ for (const name of NAMES) {
   const argv = [...process.execArgv, ...process.argv.slice(1), '--child', name];
   const costs = Array.from(
     { length: Number(values.runs) },
-    (): Cost => JSON.parse(execFileSync(process.execPath, argv).toString()),
+    (): Ratios => JSON.parse(execFileSync(process.execPath, argv).toString()),
   );
-  console.log(
-    `${name.padEnd(20)} client ${describe(costs.map(([client]) => client))}   Redis ${describe(costs.map(([, server]) => server))}`,
-  );
+  const cells = PARTS.map((label, part) => `${label} ${describe(costs.map((each) => each[part]!))}`);
+  console.log(name.padEnd(20), cells.join('   '));
 }

@@ -9,9 +9,6 @@ import type { Acquire, Contender } from './contender.ts';
 // Every benchmark starts new servers, whose first wait would otherwise be measured. Child processes inherit this.
 process.env.TIDELOCK_TEST = '1';
 
-/** The options of a server on which tidelock keeps a backup of each lock. */
-export const MAY_EVICT = ['--maxmemory-policy', 'volatile-lru'];
-
 export interface ConnectedLibrary {
   readonly name: string;
   readonly acquire: Acquire;

@@ -14,11 +14,9 @@ import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { median, printGrid } from '../part/table.ts';
 import { ALL_CONTENDERS, USING_CONTENDER } from './contender.ts';
-import { connectLibrary, MAY_EVICT, readServerMicros, startDelayProxies, startServers } from './setup.ts';
+import { connectLibrary, readServerMicros, startDelayProxies, startServers } from './setup.ts';
 
-/** Runs on servers of its own, which may evict keys. */
-const ON_CACHE = { ...USING_CONTENDER, name: 'tidelock, `volatile-lru`' };
-const CONTENDERS = ALL_CONTENDERS.toSpliced(1, 0, USING_CONTENDER, ON_CACHE);
+const CONTENDERS = ALL_CONTENDERS.toSpliced(1, 0, USING_CONTENDER);
 const WORKLOADS = {
   distant: { title: 'a warm process, through a delay', names: 1, warmUps: 2_000, locks: 50, slices: 15 },
   warm: { title: 'a warm process, one lock at a time', names: 1, warmUps: 8_000, locks: 300, slices: 25 },
@@ -115,17 +113,14 @@ async function startTimedProxy(ports: readonly number[]): Promise<number[]> {
   return delayed;
 }
 
-/** @param ports those of the ordinary servers, followed by as many that may evict */
 async function runRound(
   found: Map<string, Measurement[]>,
   work: Workload,
   ports: readonly string[],
 ): Promise<void> {
   const children = new Map<string, ChildProcess>();
-  const half = ports.length / 2;
   for (const name of found.keys()) {
-    const own = name === ON_CACHE.name ? ports.slice(half) : ports.slice(0, half);
-    const child = fork(fileURLToPath(import.meta.url), ['--measure', name, work, ...own]);
+    const child = fork(fileURLToPath(import.meta.url), ['--measure', name, work, ...ports]);
     children.set(name, child);
     await once(child, 'message');
   }
@@ -141,10 +136,7 @@ async function compare(
   rounds: number,
   [libraries = '', count = '1', workloads = '']: readonly string[],
 ): Promise<void> {
-  const servers = [
-    ...(await startServers(Number(count))),
-    ...(await startServers(Number(count), ...MAY_EVICT)),
-  ];
+  const servers = await startServers(Number(count));
   const direct = servers.map(({ port }) => port);
   const names = CONTENDERS.map(({ name }) => name).filter((name) => name.match(libraries));
   for (const work of Object.keys(WORKLOADS).filter((name) => name.match(workloads)) as Workload[]) {

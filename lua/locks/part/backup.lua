@@ -2,14 +2,14 @@
 -- operator can change that at any time. The record has no TTL, so the `volatile-*` policies never evict it. If `allkeys-*` does,
 -- check.lua starts a grace period.
 --
--- A script calls `backups.restore` before it reads a lock, `backups.note` after it changes one, and `backups.save` at its end.
+-- A script calls `backups.restore` before it reads a lock, `backups.note` or `backups.refresh` after it changes one, and `backups.save` at its end.
 --- @include "backup-field"
 --- @include "backup-readers"
 --- @include "clock"
 --- @include "server-id"
 --- @include "sweep-due"
 
--- `stored` has each lock's backup as the call found it, and `changes` the one to write, or true if `save` must read the lock.
+-- `stored` has each lock's backup as the call found it, and `changes` the one to write, or false for none.
 local backups = { stored = {}, changed_locks = {}, changes = {} }
 
 -- Puts back the locks of this call that are missing. In every script, a lock's key is followed by its counter.
@@ -27,17 +27,18 @@ function backups.restore(record)
   end
 end
 
--- Marks a lock as changed. A caller that knows the new backup passes it, or false if there is none.
 function backups.note(lock, backup)
   backups.changed_locks[#backups.changed_locks + 1] = backups.changes[lock] == nil and lock or nil
-  backups.changes[lock] = backup == nil or backup
+  backups.changes[lock] = backup
 end
 
 -- Returns the backup that makes a lock last at least until `ends_ms`. A stored one that does is kept, so a confirmation writes nothing.
 function backups.lasting(lock, ends_ms, content)
   local current = backups.changes[lock]
-  current = (current == nil or current == true) and backups.stored[lock] or current
-  if type(current) == 'string' then
+  if current == nil then
+    current = backups.stored[lock]
+  end
+  if current then
     local current_ms, current_content, is_listed = backup_fields.parse(current)
     if current_content == content then
       return current_ms >= ends_ms and current or backup_fields.format(ends_ms, content, is_listed)
@@ -56,22 +57,21 @@ function backups.note_reader(lock, value, ends_ms, now)
   end
 end
 
--- Returns the backup of an exclusive lock as it is now. A reservation needs none, because nobody relies on it. A lock of the
--- redlock package gets none, because that package wouldn't remove it.
-local function read_backup(lock)
+-- Makes the backup match a lock that isn't shared. A reservation needs none, because nobody relies on it. A lock of the redlock
+-- package gets none, because that package wouldn't remove it.
+function backups.refresh(lock)
   local content = redis.pcall('GET', lock) -- tidelock: ignore missing-key
-  if type(content) == 'table' then
-    return backups.stored[lock]
+  if type(content) ~= 'table' then
+    local has_token = content and string.find(content, '|[1-9]%d*$') ~= nil
+    backups.note(lock, has_token and backups.lasting(lock, redis.call('PTTL', lock) + now_ms(), content)) -- tidelock: ignore missing-key
   end
-  return content and string.find(content, '|[1-9]%d*$')
-    and backups.lasting(lock, redis.call('PTTL', lock) + now_ms(), content) -- tidelock: ignore missing-key
 end
 
--- Removes some of the backups that expired locks have left behind. It reads four fields for every backup that was added since the
--- last time, so they can't pile up. The record's field `sweep` begins with the cursor of HSCAN.
+-- Removes some of the backups that expired locks have left behind. On average, it reads four fields for every backup that is
+-- added, so they can't pile up. The record's field `sweep` begins with the cursor of HSCAN.
 local function sweep(added_count, written)
   local cursor = string.match(redis.call('HGET', KEYS[1], 'sweep') or '0', '^%d+')
-  local page = redis.call('HSCAN', KEYS[1], cursor, 'MATCH', 'held:*', 'COUNT', 4 * math.max(16, added_count))
+  local page = redis.call('HSCAN', KEYS[1], cursor, 'MATCH', 'held:*', 'COUNT', 64 * added_count)
   local fields, now, expired = page[2], now_ms(), {}
   local shown_now = string.format('%.0f', now)
   for i = 1, #fields, 2 do
@@ -89,7 +89,6 @@ function backups.save(record, written, added_count)
   local removed = {}
   for _, lock in ipairs(backups.changed_locks) do
     local stored, backup = backups.stored[lock], backups.changes[lock]
-    backup = backup == true and read_backup(lock) or backup ~= true and backup
     if backup and backup ~= stored then
       written[#written + 1], written[#written + 2] = 'held:' .. lock, backup
       added_count = stored and added_count or added_count + 1
@@ -98,7 +97,7 @@ function backups.save(record, written, added_count)
     end
   end
   backup_fields.delete(removed)
-  if is_sweep_due(record.high or 0, added_count) then
+  if added_count > 0 and is_sweep_due(record.high or 0) then
     sweep(added_count, written)
   end
   backup_fields.write(written)

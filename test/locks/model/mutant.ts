@@ -102,9 +102,13 @@ interface AuditedMutant {
 const PAUSED_HOLDER = { setup: [...WARM, 'c1 tries to acquire', 'c1 is paused'] };
 
 const EVICTION_MUTANTS: readonly (readonly [name: string, ScenarioName, Edit])[] = [
-  ['no restore before a grant', 'eviction, one server', ['backups.restore(record)', '', 'acquire']],
-  ['no restore for a waiter', 'eviction, hand-over', ['backups.restore(record)', '', 'wait']],
-  ['no backup of an extension', 'eviction, one server', ['backups.note(KEYS[i])', '', 'extend']],
+  [
+    'no restore before a grant',
+    'eviction, one server',
+    [/(?<!function )backups.restore\(record\)/, '', 'acquire'],
+  ],
+  ['no restore for a waiter', 'eviction, hand-over', [/(?<!function )backups.restore\(record\)/, '', 'wait']],
+  ['no backup of an extension', 'eviction, one server', ['backups.refresh(KEYS[i])', '', 'extend']],
   ['no backup of a hand-over', 'eviction, hand-over', [/backups.note\(lock, backup_fields.*/, '', 'release']],
   [
     'no backup of a reader',
@@ -124,7 +128,7 @@ const EVICTION_MUTANTS: readonly (readonly [name: string, ScenarioName, Edit])[]
   [
     'an outdated sighting dates an eviction',
     'eviction of a record on a cluster, after an earlier eviction',
-    ["string.match(stored, '^.*@') ~= string.match(sighting, '^.*@')", "stored == ''", 'evictions'],
+    ['policy, count }', 'policy }'],
   ],
   [
     'no backup of an extension on a cluster',

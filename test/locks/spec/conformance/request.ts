@@ -52,8 +52,14 @@ function drawClaim(draw: Draw, isPlain: boolean, knownShare: number, maxCount?: 
   const resources = resourcesIn(draw.state);
   const value = draw.value(resources, knownShare) as NewValue;
   const [ttlMs, token] = [draw.ttlMs(resources), draw.token(resources)];
-  const isReader = resources.some(({ lock }) => lock?.kind === 'shared' && lock.deadlines.has(value));
-  const isWriter = resources.some(({ lock }) => lock?.kind === 'exclusive' && lock.value === value);
+  const isReader = resources.some(
+    ({ lock, listedReaders }) =>
+      (lock?.kind === 'shared' && lock.deadlines.has(value)) || listedReaders?.has(value),
+  );
+  const isWriter = resources.some(
+    ({ lock, backup }) =>
+      (lock?.kind === 'exclusive' && lock.value === value) || backup?.holder?.value === value,
+  );
   return {
     ...{ resources, value, ttlMs, token, isReader, isWriter },
     claim: { value, resources: resources.map(({ name }) => keysOf(name, isPlain)) },
