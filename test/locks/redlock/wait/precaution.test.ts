@@ -1,6 +1,7 @@
 /** The waits on a healthy server: one without lock data, one that has evicted it, and one that can't be identified. */
 import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { REDIRECTED_FLAG_KEY, SERVERS_KEY } from '../../../../src/base/clock/test-servers.ts';
 import type { Instance } from '../../../../src/client/instance.ts';
 import { toInstance } from '../../../../src/client/lock/to-instance.ts';
 import { Engine, manualClock } from '../../../../src/index.ts';
@@ -11,6 +12,10 @@ import { captureWarnings } from '../../../support/warnings.ts';
 
 const GRACE_MS = 10_102;
 const MINUTE_MS = 60_000;
+/** The variables that each runner sets, and that child processes inherit. Only Vitest is really running here. */
+const VITEST = { VITEST: 'true', VITEST_WORKER_ID: '1' };
+const NODE_TEST = { NODE_TEST_CONTEXT: 'child-v8', NODE_TEST_WORKER_ID: '1' };
+const PLAYWRIGHT = { TEST_WORKER_INDEX: '0', TEST_PARALLEL_INDEX: '0' };
 
 /** Makes an engine look like a Redis on this host. */
 const at =
@@ -38,10 +43,18 @@ describe('the first lock on a server without lock data', () => {
     ['redis.internal', 16 * MINUTE_MS, {}, 0],
     ['redis.internal', 0, { NODE_ENV: 'test' }, GRACE_MS],
     ['redis.internal', 0, { TIDELOCK_TEST: '1' }, GRACE_MS],
-    ['redis.internal', 0, { VITEST: 'true' }, 0],
-    ['redis.internal', 0, { JEST_WORKER_ID: '1' }, 0],
-    ['redis.internal', 0, { NODE_TEST_CONTEXT: 'child-v8' }, 0],
-    ['redis.internal', 0, { TEST_WORKER_INDEX: '0' }, 0],
+    ['redis.internal', 0, VITEST, 0],
+    ['redis.internal', 0, { ...VITEST, NODE_ENV: 'production' }, GRACE_MS],
+    ['redis.internal', 0, { JEST_WORKER_ID: '1' }, GRACE_MS],
+    ['redis.internal', 0, NODE_TEST, GRACE_MS],
+    ['redis.internal', 0, PLAYWRIGHT, GRACE_MS],
+    ['localhost', 0, NODE_TEST, 0],
+    ['localhost', 0, PLAYWRIGHT, 0],
+    ['localhost', 0, { ...NODE_TEST, NODE_ENV: 'production' }, GRACE_MS],
+    ['localhost', 0, { JEST_WORKER_ID: '1' }, GRACE_MS],
+    ['localhost', 0, { VITEST: '1' }, GRACE_MS],
+    ['localhost', 0, { NODE_TEST_CONTEXT: 'child-v8' }, GRACE_MS],
+    ['localhost', 0, { TEST_WORKER_INDEX: '0' }, GRACE_MS],
     ['localhost', 0, {}, GRACE_MS],
     ['localhost', 6_000, {}, GRACE_MS - 6_000],
     ['localhost', 13_000, {}, 0],
@@ -64,6 +77,28 @@ describe('the first lock on a server without lock data', () => {
     expect(warnings).toEqual(
       waitMs === 0 ? [] : [expect.stringMatching(/wait about 10 s.*quarantineNewServers: false/)],
     );
+  });
+
+  const [suite, test] = [() => {}, () => {}];
+  const MOCHA = { describe: suite, context: suite, it: test, specify: test };
+  const JEST = { [Symbol.for('jest-native-promise')]: Promise };
+  const REGISTER = { [SERVERS_KEY]: { [REDIRECTED_FLAG_KEY]: true } };
+
+  it.each<[string, string, boolean, object]>([
+    ['functions called describe and it', '', true, { describe: suite, it: test }],
+    ["Mocha's globals", '', false, MOCHA],
+    ["Mocha's globals", 'production', true, MOCHA],
+    ["Jest's sandbox", '', false, JEST],
+    ["Jest's sandbox", 'production', true, JEST],
+    ['tidelock/register', '', false, REGISTER],
+    ['tidelock/register', 'production', true, REGISTER],
+  ])('with %s and NODE_ENV=%j, waits: %s', async (_, NODE_ENV, waits, globals) => {
+    stubEnvironment({ NODE_ENV });
+    captureWarnings('TIDELOCK_NEW_SERVER');
+    for (const key of Reflect.ownKeys(globals)) vi.stubGlobal(key, Reflect.get(globals, key));
+    onTestFinished(() => void vi.unstubAllGlobals());
+    const call = serviceFixture().pod({}, remote).acquire('a', { waitMs: 0 });
+    expect((await call.catch((error: unknown) => error)) instanceof LockUnavailable).toBe(waits);
   });
 
   it.each([1, 3])(
