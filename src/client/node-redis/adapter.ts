@@ -242,7 +242,7 @@ function borrowingEvaluateOnDisk(owner: NodeRedisClient, others: Transport): Eva
   const onBorrow = createReconnectWatcher(owner);
   const { borrow, isWrapped } = nodeRedisTransport(owner, { onBorrow });
   if (borrow !== undefined && !isWrapped?.('EVALSHA')) return evaluateOnBorrowed(borrow);
-  // A wrapper or a multi-database client would pick its own connection, so the script is sent as a raw command. That
+  // A wrapper would pick its own connection, so the script is sent as a raw command. That
   // skips any key prefix or rewriting, so the server is asked for the keys' names, until they turn out to be unchanged.
   const evaluateRaw = evaluateOnBorrowed((use) =>
     withSingleClient(unwrapView(owner), (client: PlainClient) => {

@@ -24,6 +24,7 @@ type Lend<Result> = (single: object) => Promise<Result>;
 
 interface Internals {
   readonly _self?: unknown;
+  readonly _mgr?: { readonly databases?: unknown };
   readonly options?: ClientOptions;
   readonly _options?: ClientOptions;
   readonly commandOptions?: CommandOptions;
@@ -52,9 +53,14 @@ export function unwrapView<Client extends object>(client: Client): Client {
 }
 
 /**
- * Whether a client lacks `_self`, as multi-database clients do, which forward each command to one of several clients. Locks
- * then print a warning.
+ * Whether a client comes from `createMultiDbClient` or its variants, and so forwards each command to one of several clients.
+ * Without `_mgr`, locks only print the warning of `hidesItsClient`.
  */
+export function isMultiDatabase(client: object): boolean {
+  return Array.isArray(internalsOf(unwrapView(client))._mgr?.databases);
+}
+
+/** Whether a client lacks `_self`, as multi-database clients do. Locks then print a warning. */
 export function hidesItsClient(client: object): boolean {
   return !isVersion4(client) && typeof internalsOf(client)._self !== 'object';
 }

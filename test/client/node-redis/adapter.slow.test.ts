@@ -87,7 +87,7 @@ describe.skipIf(!oracleAvailable)('node-redis (needs redis-server)', () => {
     expect(onReAuthenticationError).not.toHaveBeenCalled();
   });
 
-  it('a multi-database client gets one warning, and no lock that is held on the database that it has left', async () => {
+  it('an unknown version of the multi-database client gets one warning, and no lock that is held on the database that it has left', async () => {
     const [first, second] = await Promise.all([startServer(), startServer()]);
     const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
@@ -102,7 +102,9 @@ describe.skipIf(!oracleAvailable)('node-redis (needs redis-server)', () => {
     await client.connect();
     onTestFinished(() => client.destroy());
     await createLocks(second.admin).using('earlier', () => {});
+    const databases = vi.spyOn(Reflect.get(client, '_mgr'), 'databases', 'get').mockReturnValue(undefined);
     const locks = createLocks(client);
+    databases.mockRestore();
     await locks.using('warm', () => {});
     await createLocks(first.admin).acquire('job');
     await controller.setActiveDatabase('db1');

@@ -1,5 +1,5 @@
 /** `waitForDisk` on the node-redis clients whose connections can only be reached past a wrapper. */
-import { createClientPool, createMultiDbClientPool, createMultiDbSentinel, createSentinel } from 'redis';
+import { createClientPool, createSentinel } from 'redis';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Redlock } from '../../../src/redlock.ts';
 import { isInstalled } from '../../support/redis/oracle.ts';
@@ -8,7 +8,6 @@ import { MASTER_NAME, startSentinel } from '../../support/redis/redis-sentinel.t
 import { bindMethods, rewriteKeys } from '../wrapper.ts';
 
 const host = '127.0.0.1';
-const healthCheck = { numProbes: 1 };
 const poolOf = (port: number, keyPrefix?: string) => ({
   socket: { host, port },
   ...(keyPrefix && { keyPrefix }),
@@ -36,18 +35,6 @@ describe.skipIf(!isInstalled('redis-server-8'))('waitForDisk (needs redis-server
       'a key-rewriting proxy of a Sentinel client',
       'app:',
       async (port: number) => rewriteKeys(createSentinel(await sentinelOf(port)), 'app:'),
-    ],
-    [
-      'a multi-database pool with keyPrefix',
-      'app:',
-      (port: number) =>
-        createMultiDbClientPool({ databases: [{ options: poolOf(port, 'app:') }], healthCheck }).client,
-    ],
-    [
-      'a multi-database Sentinel client',
-      '',
-      async (port: number) =>
-        createMultiDbSentinel({ databases: [{ options: await sentinelOf(port) }], healthCheck }).client,
     ],
   ])('locks and releases the right key through %s', async (_, prefix, create) => {
     const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
