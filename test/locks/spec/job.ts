@@ -82,23 +82,34 @@ export function end(
   return ['stored'];
 }
 
-/** Lists a job. If it is new, the two that have been out of use for longest leave the index. */
-export function index({ nowMs, resources }: Server, resource: Resource, keepMs: number): Reply {
-  const isNew = resource.job?.inUseUntilMs === undefined;
-  resource.job = { ...resource.job, inUseUntilMs: nowMs + keepMs };
+/** Returns the jobs that have been out of use for longest, by the index. */
+function listUnused({ nowMs, resources }: Server, count: number): Reply {
   const untilMsOf = ({ job }: Resource) => job?.inUseUntilMs ?? Number.POSITIVE_INFINITY;
   const unused = resources
-    .filter((each) => isNew && untilMsOf(each) <= nowMs)
-    .sort((a, b) => untilMsOf(a) - untilMsOf(b))
-    .slice(0, 2);
-  for (const each of unused) each.job = { ...each.job, inUseUntilMs: undefined };
-  return ['unused', ...unused.map(({ name }) => name)];
+    .filter((each) => untilMsOf(each) <= nowMs)
+    .sort((a, b) => untilMsOf(a) - untilMsOf(b));
+  return ['unused', ...unused.slice(0, count).map(({ name }) => name)];
 }
 
-/** Deletes a job that has been due for more than a period, and can't be retried. */
+export function index(server: Server, resource: Resource, keepMs: number): Reply {
+  resource.job = { ...resource.job, inUseUntilMs: server.nowMs + keepMs };
+  return listUnused(server, 2);
+}
+
+/** Applies the results of `forget` to the index, except for jobs that have run again since. */
+export function prune(server: Server, forgotten: readonly string[], kept: readonly string[]): Reply {
+  for (const { name, job } of server.resources) {
+    if (job?.inUseUntilMs === undefined || job.inUseUntilMs > server.nowMs) continue;
+    if (forgotten.includes(name)) job.inUseUntilMs = undefined;
+    else if (kept.includes(name)) job.inUseUntilMs = server.nowMs + 60_000;
+  }
+  return listUnused(server, 16);
+}
+
+/** Deletes a job that has been due for more than a period, can't be retried, and isn't locked. */
 export function forget({ nowMs }: Server, resource: Resource): Reply {
   const { schedule, job } = resource;
-  const isInUse = nowMs <= (schedule?.dueAtMs ?? 0) + (job?.periodMs ?? 0);
+  const isInUse = resource.lock !== undefined || nowMs <= (schedule?.dueAtMs ?? 0) + (job?.periodMs ?? 0);
   if (isInUse || nowMs <= (job?.attempt?.retryUntilMs ?? 0)) return ['kept'];
   resource.schedule = undefined;
   resource.job = { inUseUntilMs: job?.inUseUntilMs };

@@ -5,6 +5,7 @@ import { sleep } from '../scheduling/sleep.ts';
 import { areClientsClosed } from '../voting/quorum-context.ts';
 import type { Outcome, QuorumLocks } from '../wiring/quorum-locks.ts';
 import { type Attempt, formatAttemptId } from './attempt-record.ts';
+import { indexJob } from './job-index.ts';
 import { type JobTerms, type Plan, pauseAfterMs, planAttempt } from './plan.ts';
 import { Schedule } from './schedule.ts';
 import { warnIfOverdue, warnOfJob } from './warning.ts';
@@ -65,7 +66,7 @@ export class Turn<T> {
       const id = formatAttemptId(plan.attempt, lock);
       const claimed = this.#schedule.claim(readings, { id, periodMs, timesOn: plan.timesOn });
       // Sent with the claim, because the process may not survive the attempt.
-      indexed ??= this.#schedule.index(periodMs);
+      indexed ??= indexJob(this.#job.locks, this.#job.name, periodMs);
       if (await claimed) return this.#attempt(lock, plan.attempt, indexed);
     }
     this.state = { kind: 'pause', ms: pauseAfterMs(1, periodMs) };

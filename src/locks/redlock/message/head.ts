@@ -85,8 +85,16 @@ export function createHeadLookup(options: HeadOptions, publish: string): HeadLoo
     const args = [...HEADS[head].args, ...callArgs].map((name) => values[name]);
     return { keysFor: keysFor[head], args, onDiskWithinMs: waitsForDisk ? options.diskTimeoutMs : undefined };
   };
-  const built: { [Each in RestartDetection]?: Record<string, CallHead> } = {};
-  return (script, detection) => ((built[detection] ??= {})[script.name] ??= build(script, detection));
+  // Two definitions can share a name, and differ in `waitsForDisk`.
+  const built: { [Each in RestartDetection]?: WeakMap<object, CallHead> } = {};
+  return (script, detection) => {
+    const heads = (built[detection] ??= new WeakMap());
+    const known = heads.get(script);
+    if (known !== undefined) return known;
+    const head = build(script, detection);
+    heads.set(script, head);
+    return head;
+  };
 }
 
 export function buildCallArguments(

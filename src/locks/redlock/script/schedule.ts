@@ -10,7 +10,7 @@ export const SCHEDULE = {
   head: 'none',
   waitsForDisk: true,
   isUnbatched: true,
-  keys: ['due', 'run'],
+  keys: ['due', 'run', 'lock'],
   args: ['action'],
   argsByAction: {
     read: ['period_ms', 'waited_ms'],
@@ -18,12 +18,16 @@ export const SCHEDULE = {
     end: ['id', 'outcome', 'pause_ms'],
     index: ['name', 'keep_ms'],
     forget: [],
+    prune: ['forgotten', 'kept'],
   },
 } as const;
 
+/** A deletion that is lost gets repeated, and waiting for the disk would block the connection for lock calls. */
+const CLEANUP = { ...SCHEDULE, waitsForDisk: false } as const;
+
 type Actions = typeof SCHEDULE.argsByAction;
-/** Only `end` may leave out the due time, and `index` passes the sorted set of all jobs as `run`. */
-type Keys = { readonly due?: string; readonly run: string };
+/** Only `end` may leave out the due time, and only `forget` has the lock. `index` and `prune` pass the index as `run`. */
+type Keys = { readonly due?: string; readonly run: string; readonly lock?: string };
 
 export interface ScheduleReading {
   readonly kind: 'read';
@@ -42,8 +46,9 @@ const PARSERS = {
   read: parseReading,
   claim: parseKeywords('stored', 'changed'),
   end: parseKeywords('stored', 'changed'),
-  index: ([kind, ...names]: Answer) => (kind === 'unused' ? ({ kind, names } as const) : undefined),
+  index: parseUnused,
   forget: parseKeywords('forgotten', 'kept'),
+  prune: parseUnused,
 };
 type Replies = { [Action in keyof Actions]: NonNullable<ReturnType<(typeof PARSERS)[Action]>> };
 
@@ -55,11 +60,15 @@ export function scheduleRequest<Action extends keyof Actions>(
   const parsers: { [Each in keyof Actions]: AnswerParser<Replies[Each]> } = PARSERS;
   const args = [action, ...encodeArgs<Actions[Action][number]>(SCHEDULE.argsByAction[action], values)];
   return {
-    script: SCHEDULE,
+    script: action === 'forget' || action === 'prune' ? CLEANUP : SCHEDULE,
     keys: SCHEDULE.keys.flatMap((name) => keys[name] ?? []),
     args,
     parse: parsers[action],
   };
+}
+
+function parseUnused([kind, ...names]: Answer) {
+  return kind === 'unused' ? ({ kind, names } as const) : undefined;
 }
 
 function parseReading([kind, ...words]: Answer): ScheduleReading | undefined {

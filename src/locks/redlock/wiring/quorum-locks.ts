@@ -39,6 +39,8 @@ export class QuorumLocks {
   readonly shutdown: Shutdown;
   /** The runs of `runOnce` jobs whose callback is running, with or without its lock. */
   readonly runningJobs = new Set<string>();
+  /** When the running cleanup of unused jobs began on each instance, on the monotonic clock. */
+  readonly jobCleanupStartsMs = new Map<number, number>();
   readonly #services: SharedServices;
   readonly #calls: LockCalls;
   /** Stored in a field, because the instances only hold this listener weakly. */

@@ -51,7 +51,9 @@ export function drawJobRequest(draw: Draw): DrawnRequest {
     request,
     apply: (server) => apply(server, server.resources[at]!),
   });
-  switch (draw.pick(['read', 'read', 'read', 'claim', 'claim', 'claim', 'end', 'end', 'index', 'forget'])) {
+  switch (
+    draw.pick(['read', 'read', 'read', 'claim', 'claim', 'claim', 'end', 'end', 'index', 'prune', 'forget'])
+  ) {
     case 'read': {
       const slacksMs = [periodMs, job?.periodMs ?? 0, (schedule?.expiresAtMs ?? dueAtMs) - dueAtMs];
       const edgesMs = slacksMs.map((ms) => Math.floor(nowMs - dueAtMs + ms / 4));
@@ -91,8 +93,16 @@ export function drawJobRequest(draw: Draw): DrawnRequest {
         spec.index(...on, keepMs),
       );
     }
+    case 'prune': {
+      const drawNames = () => resources.filter(() => draw.chance(0.4)).map((each) => each.name);
+      const [forgotten, kept] = [drawNames(), drawNames()];
+      const args = { forgotten: forgotten.join(' '), kept: kept.join(' ') };
+      return create(scheduleRequest({ run: INDEX }, 'prune', args), (server) =>
+        spec.prune(server, forgotten, kept),
+      );
+    }
     default:
-      return create(scheduleRequest(keys, 'forget', {}), spec.forget);
+      return create(scheduleRequest({ ...keys, lock: `lock:{${name}}` }, 'forget', {}), spec.forget);
   }
 }
 
