@@ -2,9 +2,9 @@
 import pauseScript from '../../../lua/locks/operator/pause.lua';
 import resumeScript from '../../../lua/locks/operator/resume.lua';
 import { isCrossSlotError, isReadOnlyError } from '../../client/classify-error.ts';
-import { restartRecordKey } from '../../locks/redlock/message/key.ts';
+import { restartRecordKey, SlotRecordKeys } from '../../locks/redlock/message/key.ts';
 import { hideSecrets } from '../terminal/output.ts';
-import { noticeLosses } from './notice-losses.ts';
+import { createRecords, noticeLosses, splitIntoBatches } from './notice-losses.ts';
 import { DEFAULT_GRACE_MS } from './pause-record.ts';
 import { readServerContents } from './scan.ts';
 import { createLockServers, type LockServer, ServerError, type ServerOptions } from './server.ts';
@@ -13,6 +13,9 @@ const CLUSTER_REFUSAL =
   "it is a cluster, which can't be paused. To move a cluster, stop the old one, and wait for your longest TTL before any client uses the new one";
 const REPLICA_REFUSAL =
   'it is a replica, so its master would overwrite the change. Promote it first, or pass the URL of the master';
+const USED_REFUSAL =
+  "it isn't new. Its lock data shows a restart, a failover, a move or eviction, so it may lack a lock that is still held. " +
+  'If you are sure that nobody holds one, run this command without --new-server';
 const REPLICA_WARNING =
   'is a replica. To end the pause after a failover, run this command on the new master once it is promoted.';
 
@@ -31,20 +34,57 @@ export function pauseLocks(durationMs: number, options: ServerOptions): Promise<
   });
 }
 
-export function resumeLocks(options: ServerOptions): Promise<void> {
+export function resumeLocks(options: ServerOptions & { readonly newServer?: true }): Promise<void> {
+  const { prefix, newServer } = options;
   return runOnEachServer(options, 'resume', async (server) => {
-    const records = await listCheckedRecords(server, options.prefix);
-    const replies = await server.callAll(
-      records.map((record) => ['EVAL', resumeScript, '1', record, String(DEFAULT_GRACE_MS)]),
-    );
-    for (const reply of replies) if (reply instanceof ServerError) throw reply;
+    const isSharded = await checkIsSharded(server, prefix);
+    const existing = await listCheckedRecords(server, prefix, isSharded);
+    const replies = newServer
+      ? await resumeNewServer(server, existing, isSharded ? new SlotRecordKeys(prefix).allRecordKeys() : [])
+      : await resumeRecords(server, existing, 'any');
     if (replies.every((reply) => reply === 'missing'))
-      throw new Error('no lock has used this prefix there. Check --prefix, and the database in --url');
+      throw new Error(
+        'no lock has used this prefix there. Check --prefix, and the database in --url. For a new server, add --new-server',
+      );
     const target = describeTarget(server, options);
     return replies.includes('resumed')
       ? `Resumed locks ${target}. They are granted again from now on.`
       : `Locks ${target} aren't paused, so nothing was changed.`;
   });
+}
+
+/**
+ * A missing record would start another wait, so this creates them all. Only a real check may do that, because it writes the
+ * witness key, without which a snapshot of the record could hide a later restart.
+ * @param ofAllSlots the records of a cluster, including those that don't exist yet
+ */
+async function resumeNewServer(
+  server: LockServer,
+  existing: readonly string[],
+  ofAllSlots: Iterable<string>,
+): Promise<readonly unknown[]> {
+  await resumeRecords(server, existing, 'ask');
+  const records = [...new Set([...existing, ...ofAllSlots])];
+  await createRecords(server, records);
+  return resumeRecords(server, records, 'new');
+}
+
+/** @param mode see resume.lua */
+async function resumeRecords(
+  server: LockServer,
+  records: readonly string[],
+  mode: 'any' | 'new' | 'ask',
+): Promise<readonly unknown[]> {
+  const replies: unknown[] = [];
+  for (const batch of splitIntoBatches(records))
+    for (const reply of await server.callAll(
+      batch.map((record) => ['EVAL', resumeScript, '1', record, String(DEFAULT_GRACE_MS), mode]),
+    )) {
+      if (reply instanceof ServerError) throw reply;
+      if (reply === 'used') throw new Error(USED_REFUSAL);
+      replies.push(reply);
+    }
+  return replies;
 }
 
 /** Prints each server's result. A server that fails sets the exit code, but doesn't stop the others. */
@@ -77,17 +117,24 @@ function describeTarget(server: LockServer, { prefix }: ServerOptions): string {
   return `with the prefix "${prefix}" on ${server.description}`;
 }
 
+function checkIsSharded(server: LockServer, prefix: string): Promise<boolean> {
+  const probe = "return type(redis.pcall('CLUSTER', 'MYID'))";
+  return server.call(['EVAL', probe, '3', restartRecordKey(prefix), ...keysInDifferentSlots(prefix)]).then(
+    (type) => type === 'string',
+    (error: unknown) => isCrossSlotError(error) || Promise.reject(error),
+  );
+}
+
 /**
  * Returns the records, after starting any grace period that the next client would start. A cluster has a record for each
  * hash slot. Other servers aren't scanned, because a proxy such as twemproxy can't be.
  */
-async function listCheckedRecords(server: LockServer, prefix: string): Promise<readonly string[]> {
+async function listCheckedRecords(
+  server: LockServer,
+  prefix: string,
+  isSharded: boolean,
+): Promise<readonly string[]> {
   const record = restartRecordKey(prefix);
-  const probe = "return type(redis.pcall('CLUSTER', 'MYID'))";
-  const isSharded = await server.call(['EVAL', probe, '3', record, ...keysInDifferentSlots(prefix)]).then(
-    (type) => type === 'string',
-    (error: unknown) => isCrossSlotError(error) || Promise.reject(error),
-  );
   if (!isSharded) {
     if ((await checkUnlessReplica(server, record)) === 'replica')
       console.error(hideSecrets(`Warning: ${server.description} ${REPLICA_WARNING}`));

@@ -4,7 +4,7 @@
  */
 
 import { createEvaluateOnFormerMaster, type Master } from '../former-master.ts';
-import type { Instance } from '../instance.ts';
+import type { Instance, ServerLocation } from '../instance.ts';
 import { subscriptionMethodsOf } from '../subscriber.ts';
 import { rejectCallbackClient } from '../transport/callback-client.ts';
 import { hasMethod } from '../transport/has-method.ts';
@@ -40,6 +40,9 @@ interface IoredisOptions {
   readonly name?: string | null;
   readonly sentinels?: readonly SentinelAddress[] | null;
   readonly enableTLSForSentinelMode?: boolean;
+  readonly tls?: unknown;
+  readonly db?: number;
+  readonly keyPrefix?: string;
   readonly failoverDetector?: boolean;
   readonly Connector?: unknown;
   readonly enableOfflineQueue?: boolean;
@@ -67,6 +70,7 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
     maxQueueMs: () => maxQueueMsOf(watched.options),
     isClosed: () => isClosed(watched),
     host: () => findHost(watched.nodes?.()[0] ?? watched),
+    locate: () => locate(watched),
     ...(Object(watched.options?.Connector).isTidelockEngine === true && { isEngine: true }),
     ...(client.isCluster === true ? clusterMethodsOf(client) : singleServerMethodsOf(client, address)),
     ...(sentinelGroupOf(watched) !== undefined && {
@@ -85,6 +89,18 @@ function findHost({ options = {} }: IoredisClient): string | undefined {
   if (typeof Connector === 'function') return undefined;
   if (sentinels?.[0] !== undefined) return sentinels[0].host ?? 'localhost';
   return typeof path === 'string' ? 'localhost' : host;
+}
+
+function locate(client: IoredisClient): ServerLocation {
+  const node = client.nodes?.()[0] ?? client;
+  const { tls, enableTLSForSentinelMode, db = 0 } = node.options ?? {};
+  const hasSentinels = sentinelGroupOf(client) !== undefined;
+  return {
+    address: hasSentinels ? findMaster(client)?.address : addressOf(node),
+    isTls: Boolean(tls) && (!hasSentinels || enableTLSForSentinelMode === true),
+    database: selectedDatabaseOf(node) ?? db,
+    keyPrefix: client.options?.keyPrefix,
+  };
 }
 
 function findMaster(client: IoredisClient): Master | undefined {

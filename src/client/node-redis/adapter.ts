@@ -6,7 +6,7 @@
 import { createServerQueries, fetchInfo, fetchRunIdIfFsyncAlways } from '../appendfsync.ts';
 import { guardDirectCommands, type Send } from '../direct-command.ts';
 import { createEvaluateOnFormerMaster } from '../former-master.ts';
-import type { Instance } from '../instance.ts';
+import type { Instance, ServerLocation } from '../instance.ts';
 import { fetchServerKey, fetchServerKeys } from '../server-key.ts';
 import { createChannelPrefixer, subscriptionMethodsOf } from '../subscriber.ts';
 import { hasMethod } from '../transport/has-method.ts';
@@ -19,6 +19,7 @@ import { countNodeRedisHandoffs } from './handoff.ts';
 import {
   commandOptionsOf,
   hidesItsClient,
+  keyPrefixOf,
   lendsClients,
   optionsOf,
   unwrapView,
@@ -54,6 +55,7 @@ interface PlainClient extends NodeRedisClient, SingleClient {
   readonly isReady?: boolean;
   readonly options?: SingleClient['options'] & {
     readonly url?: string;
+    readonly database?: number;
     readonly socket?: NodeRedisSocket;
   };
   sendCommand(args: string[], options?: object): Promise<unknown>;
@@ -63,6 +65,7 @@ interface NodeRedisSocket {
   readonly host?: string;
   readonly port?: number;
   readonly path?: string;
+  readonly tls?: boolean;
 }
 
 type Cluster = NodeRedisClient & ClientCluster & { readonly masters?: readonly NodeRedisSocket[] };
@@ -91,6 +94,7 @@ export function nodeRedisInstance(client: NodeRedisClient, name: string): Instan
       watch.noteReply();
       return reply;
     },
+    locate: () => locate(client),
     maxQueueMs: () => maxQueueMsOf(client),
     isClosed,
     withdrawRequests: (_, world) => unwritten.withdraw(world),
@@ -158,7 +162,10 @@ function withdrawableTransport(client: NodeRedisClient, unwritten: UnwrittenRequ
 /** A holder must reclaim its locks as soon as a restarted server is back, before a new process can take them. */
 function createReconnectWatcher(owner: NodeRedisClient): (single: object) => void {
   const watch = watchOf(owner);
-  return (single) => watch.watchReconnects(single as PlainClient);
+  return (single) => {
+    watch.lastBorrowed = single;
+    watch.watchReconnects(single as PlainClient);
+  };
 }
 
 function createWithdrawableSend(client: PlainClient, unwritten: UnwrittenRequests): Send {
@@ -299,6 +306,19 @@ function channelPrefixerOf(transport: Transport): (channel: string) => Promise<s
 /** Recognises the result of `legacy()`, which has upper-case command methods but isn't an event emitter. */
 function isLegacyCallbackApi(client: object): boolean {
   return hasMethod(client, 'EVALSHA') && !hasMethod(client, 'on') && !hasMethod(client, 'withCommandOptions');
+}
+
+/** Only the single clients inside a pool, a Sentinel client or a cluster reveal their server. */
+function locate(client: NodeRedisClient): ServerLocation | undefined {
+  const single = (watchOf(client).lastBorrowed ?? client) as PlainClient;
+  if (single.options === undefined) return undefined;
+  const { socket, database = 0 } = single.options;
+  return {
+    address: addressOf(single),
+    isTls: socket?.tls === true,
+    database,
+    keyPrefix: keyPrefixOf(client),
+  };
 }
 
 function findHost(client: PlainClient): string | undefined {

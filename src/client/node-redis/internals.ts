@@ -27,6 +27,7 @@ interface Internals {
   readonly _mgr?: { readonly databases?: unknown };
   readonly options?: ClientOptions;
   readonly _options?: ClientOptions;
+  readonly _keyPrefix?: Operand;
   readonly commandOptions?: CommandOptions;
   readonly _commandOptions?: CommandOptions;
   /** A pool's public method. */
@@ -71,6 +72,11 @@ export function hidesItsClient(client: object): boolean {
  */
 export function optionsOf(client: object): ClientOptions | undefined {
   return internalsOf(client).options ?? internalsOf(client)._options;
+}
+
+/** Pools and Sentinel clients only have `_keyPrefix`. Without it, the command that ends the first wait lacks their prefix. */
+export function keyPrefixOf(client: object): string | undefined {
+  return (optionsOf(client)?.keyPrefix ?? internalsOf(unwrapView(client))._keyPrefix)?.toString();
 }
 
 /**

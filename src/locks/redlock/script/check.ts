@@ -42,6 +42,8 @@ export interface CheckReply {
   readonly since: string;
   readonly hasStartedGrace: boolean;
   readonly graceLeftMs: number;
+  /** Whether this client has seen other data at this address, so that an empty server can't be new. */
+  readonly hasSeenOtherData: boolean;
   /** The cluster node's ID and its term as a master, which changes with every promotion. */
   readonly nodeTerm: string;
   readonly clusterEpoch: number;
@@ -80,6 +82,7 @@ function parseChecked(answer: Answer): CheckReply | undefined {
     since: field('since'),
     hasStartedGrace: field('grace') === 'begun',
     graceLeftMs: Number(field('grace_left_ms')),
+    hasSeenOtherData: field('reason') === 'data_loss',
     nodeTerm: field('node_term'),
     clusterEpoch: Number(field('epoch')),
     evictionSighting: field('evictions'),

@@ -7,6 +7,7 @@ import { warnOnce } from '../../../base/input/warning.ts';
 import type { QuarantineReason } from '../core/vote.ts';
 import { LockUnavailable, type Verdict } from '../error.ts';
 import { graceLeftMs, pauseLeftMs, RECOVERY_MS } from '../failure/advice.ts';
+import { describeHowToEndFirstWait } from '../failure/new-server.ts';
 import type { Api } from '../instance/checklist.ts';
 import { isSimulation } from '../scheduling/async-context.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
@@ -75,7 +76,11 @@ export function explainPrecaution(verdicts: readonly Verdict[], context: Collabo
   const servers = batchers.map(({ instance }) => instance.name).join(' or ');
   const { code, cause, fix } = explanation;
   const seconds = Math.ceil(settings.protectedTtlMs / 1_000);
-  warnOnce(code, `Locks wait about ${seconds} s, because Redis at ${servers} ${cause}. ${fix(profile.api)}.`);
+  const advice = [...describeHowToEndFirstWait(verdicts, context), fix(profile.api)];
+  warnOnce(
+    code,
+    `Locks wait about ${seconds} s, because Redis at ${servers} ${cause}. ${advice.join('. ')}.`,
+  );
 }
 
 /** Repeats an attempt for as long as a precaution refuses it. A `waitMs` of the Redlock limits that. */
