@@ -52,7 +52,7 @@ describe('the first lock on a server without lock data', () => {
     ['localhost', 0, PLAYWRIGHT, 0],
     ['localhost', 0, { ...NODE_TEST, NODE_ENV: 'production' }, GRACE_MS],
     ['localhost', 0, { JEST_WORKER_ID: '1' }, GRACE_MS],
-    ['localhost', 0, { VITEST: '1' }, GRACE_MS],
+    ['localhost', 0, { VITEST: 'true', VITEST_WORKER_ID: '' }, GRACE_MS],
     ['localhost', 0, { NODE_TEST_CONTEXT: 'child-v8' }, GRACE_MS],
     ['localhost', 0, { TEST_WORKER_INDEX: '0' }, GRACE_MS],
     ['localhost', 0, {}, GRACE_MS],
@@ -99,6 +99,16 @@ describe('the first lock on a server without lock data', () => {
     onTestFinished(() => void vi.unstubAllGlobals());
     const call = serviceFixture().pod({}, remote).acquire('a', { waitMs: 0 });
     expect((await call.catch((error: unknown) => error)) instanceof LockUnavailable).toBe(waits);
+  });
+
+  it('is skipped under node --test without isolation, which sets no NODE_TEST_CONTEXT', async () => {
+    process.execArgv.push('--test');
+    onTestFinished(() => void process.execArgv.pop());
+    expect(
+      await serviceFixture()
+        .pod({}, remote)
+        .using('a', { waitMs: 0 }, () => 1),
+    ).toBe(1);
   });
 
   it.each([1, 3])(
