@@ -44,8 +44,8 @@ interface WatchOptions {
 export class ConnectionWatch {
   /** The connection's last error. It is cleared when the client becomes ready. */
   lastError: Error | undefined;
-  /** The single client that a pool, a Sentinel client or a cluster of node-redis has last picked for a call. */
-  lastBorrowed: object | undefined;
+  /** A single client that a pool, a Sentinel client or a cluster of node-redis has picked for a call. */
+  borrowedClient: object | undefined;
   readonly readyListeners = new WeakListeners();
   readonly reconnectListeners = new WeakListeners();
   readonly endListeners = new WeakListeners();

@@ -13,15 +13,14 @@ const CLUSTER_REFUSAL =
   "it is a cluster, which can't be paused. To move a cluster, stop the old one, and wait for your longest TTL before any client uses the new one";
 const REPLICA_REFUSAL =
   'it is a replica, so its master would overwrite the change. Promote it first, or pass the URL of the master';
-const USED_REFUSAL =
-  "it isn't new. Its lock data shows a restart, a failover, a move or eviction, so it may lack a lock that is still held. " +
-  'If you are sure that nobody holds one, run this command without --new-server';
+const FORCE_ADVICE = 'If you are sure that nobody holds such a lock, run this command without --new-server';
+const USED_REFUSAL = `it isn't new. Its lock data shows a restart, a failover, a move or eviction, so it may have lost a lock. ${FORCE_ADVICE}`;
 const REPLICA_WARNING =
   'is a replica. To end the pause after a failover, run this command on the new master once it is promoted.';
 
 export function pauseLocks(durationMs: number, options: ServerOptions): Promise<void> {
   const record = restartRecordKey(options.prefix);
-  return runOnEachServer(options, 'pause', async (server) => {
+  return runOnEachServer(createLockServers(options), options, 'pause', async (server) => {
     const keys = [record, ...keysInDifferentSlots(options.prefix)];
     const reply = await server.call(['EVAL', pauseScript, '3', ...keys, String(durationMs)]);
     const [kind, untilMs] = reply as readonly string[];
@@ -34,9 +33,11 @@ export function pauseLocks(durationMs: number, options: ServerOptions): Promise<
   });
 }
 
-export function resumeLocks(options: ServerOptions & { readonly newServer?: true }): Promise<void> {
+export async function resumeLocks(options: ServerOptions & { readonly newServer?: true }): Promise<void> {
   const { prefix, newServer } = options;
-  return runOnEachServer(options, 'resume', async (server) => {
+  const servers = createLockServers(options);
+  if (newServer && servers.length > 1) await assertNewQuorum(servers, prefix);
+  return runOnEachServer(servers, options, 'resume', async (server) => {
     const isSharded = await checkIsSharded(server, prefix);
     const existing = await listCheckedRecords(server, prefix, isSharded);
     const replies = newServer
@@ -51,6 +52,22 @@ export function resumeLocks(options: ServerOptions & { readonly newServer?: true
       ? `Resumed locks ${target}. They are granted again from now on.`
       : `Locks ${target} aren't paused, so nothing was changed.`;
   });
+}
+
+/** An empty server looks new by itself, but isn't if another one of its quorum has begun to grant locks. */
+async function assertNewQuorum(servers: readonly LockServer[], prefix: string): Promise<void> {
+  const read = (server: LockServer) => server.call(['HMGET', restartRecordKey(prefix), 'begun', 'ended']);
+  try {
+    const records = (await Promise.all(servers.map(read))) as [begun: unknown, ended: unknown][];
+    const used = servers.find((_, index) => records[index]![0] !== null);
+    if (used !== undefined && records.some((fields) => fields.every((field) => field === null)))
+      throw new Error(
+        `this quorum isn't new: ${used.description} has granted locks, which an empty server may have lost. ${FORCE_ADVICE}`,
+      );
+  } catch (error) {
+    for (const server of servers) server.close();
+    throw error;
+  }
 }
 
 /**
@@ -89,11 +106,12 @@ async function resumeRecords(
 
 /** Prints each server's result. A server that fails sets the exit code, but doesn't stop the others. */
 async function runOnEachServer(
+  servers: readonly LockServer[],
   options: ServerOptions,
   verb: string,
   run: (server: LockServer) => Promise<string>,
 ): Promise<void> {
-  for (const server of createLockServers(options)) {
+  for (const server of servers) {
     try {
       console.log(await run(server));
     } catch (error) {

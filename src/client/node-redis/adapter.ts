@@ -162,8 +162,10 @@ function withdrawableTransport(client: NodeRedisClient, unwritten: UnwrittenRequ
 /** A holder must reclaim its locks as soon as a restarted server is back, before a new process can take them. */
 function createReconnectWatcher(owner: NodeRedisClient): (single: object) => void {
   const watch = watchOf(owner);
+  const isClusterOwner = isCluster(owner);
   return (single) => {
-    watch.lastBorrowed = single;
+    // Any node of a cluster will do, and a message that names it should stay the same.
+    if (watch.borrowedClient === undefined || !isClusterOwner) watch.borrowedClient = single;
     watch.watchReconnects(single as PlainClient);
   };
 }
@@ -310,7 +312,7 @@ function isLegacyCallbackApi(client: object): boolean {
 
 /** Only the single clients inside a pool, a Sentinel client or a cluster reveal their server. */
 function locate(client: NodeRedisClient): ServerLocation | undefined {
-  const single = (watchOf(client).lastBorrowed ?? client) as PlainClient;
+  const single = (watchOf(client).borrowedClient ?? client) as PlainClient;
   if (single.options === undefined) return undefined;
   const { socket, database = 0 } = single.options;
   return {

@@ -137,6 +137,23 @@ describe.skipIf(!oracleAvailable)('a new server with a maxTtlMs of an hour (need
     }
   });
 
+  it('the command refuses a quorum in which only some servers are empty', async () => {
+    captureWarnings();
+    const servers = await Promise.all([start(), start(), start()]);
+    const pod = () => createLocks(servers.map((server) => open(server)));
+    await resume(...servers);
+    const holder = pod();
+    await takeSoon(holder);
+    await holder.close();
+    for (const server of servers.slice(1)) await server.restart();
+    expect(await resume(...servers)).toEqual({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining("isn't new"),
+    });
+    expect(await readRefusal(pod())).toContain('grace period');
+  });
+
   it("a client that has seen the server lose its data doesn't suggest the command", async () => {
     const warnings = captureWarnings('TIDELOCK_NEW_SERVER');
     const server = await start();

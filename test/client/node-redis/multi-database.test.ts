@@ -18,7 +18,7 @@ const REFUSAL = /is a multi-database client.*Give the locks/;
 const socket = { host: '127.0.0.1', port: 1 };
 const cluster = { rootNodes: [{ socket }] };
 const sentinel = { name: 'main', sentinelRootNodes: [socket] };
-const createPlain = () => createMultiDbClient({ databases: [{ options: { socket } }] }).client;
+const createPlain = (): object => createMultiDbClient({ databases: [{ options: { socket } }] }).client;
 
 const WRAPPERS: Readonly<Record<string, Wrap>> = {
   'no wrapper': (client) => client,
@@ -29,7 +29,7 @@ const WRAPPERS: Readonly<Record<string, Wrap>> = {
 describe.each(Object.entries(WRAPPERS))('with %s', (_, wrap) => {
   it.each<[string, () => object]>([
     ['client', createPlain],
-    ['view', () => createPlain().withTypeMapping({})],
+    ['view', () => (createPlain() as { withTypeMapping(mapping: object): object }).withTypeMapping({})],
     ['pool', () => createMultiDbClientPool({ databases: [{ options: { socket } }] }).client],
     ['cluster', () => createMultiDbCluster({ databases: [{ options: cluster }] }).client],
     ['Sentinel client', () => createMultiDbSentinel({ databases: [{ options: sentinel }] }).client],
@@ -50,7 +50,7 @@ describe.each(Object.entries(WRAPPERS))('with %s', (_, wrap) => {
 it('an object that copies the methods of a multi-database client is refused', () => {
   const client = createPlain();
   const names = ['eval', 'evalSha', 'on', 'off'] as const;
-  const copy = Object.fromEntries(names.map((name) => [name, client[name].bind(client)]));
+  const copy = Object.fromEntries(names.map((name) => [name, Reflect.get(client, name).bind(client)]));
   expect(() => new Redlock([copy as never])).toThrow(REFUSAL);
 });
 
@@ -62,5 +62,5 @@ it('lock calls fail once a wrapper has swapped its client for a multi-database c
 });
 
 it('a fence accepts a multi-database client, because its marks are stored with your data', () => {
-  expect(() => redisFence(createPlain())).not.toThrow();
+  expect(() => redisFence(createPlain() as LockClient)).not.toThrow();
 });
