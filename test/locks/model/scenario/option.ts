@@ -90,7 +90,12 @@ export const OPTIONS = {
   'maxTtlMs of half an hour, on a server that an operator has declared new': {
     options: { maxTtlMs: 1_800_000 },
     clocksMs: [0, 0],
-    setup: ['i1 is declared new by an operator', save('i1'), 'c1 tries to acquire for half an hour', 'c1 is paused'],
+    setup: [
+      'i1 is declared new by an operator',
+      save('i1'),
+      'c1 tries to acquire for half an hour',
+      'c1 is paused',
+    ],
     moves: ['try', 'restart older', 'restart empty', 'failover', 'resume new server', 'wait very long'],
     small: [1, 2, 0, 1],
     large: [2, 3, 1, 1],

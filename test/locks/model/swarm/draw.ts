@@ -40,7 +40,8 @@ export function drawScenario(random: SeededRandom, name: string): Scenario {
   const some = (kinds: readonly MoveKind[], share: number) => kinds.filter(() => random.chance(share));
   // A hand-over is only due at once in the quiet states that its own scenarios lead to, and walks never outlast half an hour.
   const calls = CALL_KINDS.filter((kind) => kind !== 'hand over' && kind !== 'try very long');
-  const faults = FAULT_KINDS.filter((kind) => !EXCLUDED.includes(kind));
+  // Declaring a server new only matters with a long maxTtlMs, which has its own scenario.
+  const faults = FAULT_KINDS.filter((kind) => !EXCLUDED.includes(kind) && kind !== 'resume new server');
   const moves = new Set([
     pick(random, LOCK_CALLS),
     ...some(calls, pick(random, [0.1, 0.2, 0.4])),
