@@ -21,6 +21,7 @@ const SERVERS = [0, 1, 2, 3, 4];
 /** A server that joins a quorum first waits for a grace period of 10 s. */
 const JOIN_MS = 15_000;
 const TTL_MS = 5_000;
+const DEFAULT_TTL_MS = 10_000;
 
 /** The servers that only the old process can reach. The new one reaches only the others. */
 const partition = fc.subarray(SERVERS);
@@ -99,6 +100,8 @@ function locksAreCorrect(changes: number, names = ['orders', 'stock', 'report'],
       await deployment.time.advanceUntil(deployment.clients.shift()!.close());
       // The manual asks for one lock between deployments, which carries the last token over to the new list.
       await deployment.expectGrant(updated, JOIN_MS, lastName);
+      // It also asks for the longest TTL to pass.
+      await deployment.pass(DEFAULT_TTL_MS);
     }
   });
 }
@@ -121,7 +124,7 @@ it('a lock has one holder and increasing tokens if each deployment adds or remov
     examples: [move('report', 'stock'), move('stock', 'report')],
   }));
 
-it('the property fails if a deployment changes two servers', async () => {
+it('the property fails if a deployment changes two servers, because tidelock refuses the new list', async () => {
   const { message } = await findCounterexample(
     fc.assert(locksAreCorrect(2, ['orders'], fc.constant('none')), {
       ...parameters,
@@ -129,5 +132,5 @@ it('the property fails if a deployment changes two servers', async () => {
       endOnFailure: true,
     }),
   );
-  expect(message).toBe('two clients hold the lock');
+  expect(message).toBe(`no grant within ${JOIN_MS} ms`);
 });

@@ -4,6 +4,7 @@ import { enableCrossCopyInstanceof } from '../../base/error.ts';
 import { isQuorum } from './core/quorum.ts';
 import { type BlockingHolder, describeBlockingHolder } from './failure/blocking-holder.ts';
 import { describeVote } from './failure/describe-vote.ts';
+import { findSetupConflict } from './failure/setup-conflict.ts';
 import type { Verdict } from './failure/verdict.ts';
 
 export type { Verdict };
@@ -181,7 +182,7 @@ interface Refusal {
  * ahead in the queue, or if some instance reported another holder and enough instances are working to form a quorum.
  */
 export function isContended({ reason, verdicts, quorum, isSplit }: Omit<Refusal, 'resources'>): boolean {
-  if (isSplit === true) return false;
+  if (isSplit === true || findSetupConflict(verdicts) !== undefined) return false;
   if (reason === 'queued' || reason === 'behind') return true;
   return (
     verdicts.some(({ kind }) => kind === 'held') &&

@@ -106,7 +106,7 @@ describe('a waiting caller', () => {
 
   it('is rejected when the Redlock is closed, at whatever stage it is waiting', async () => {
     const { trueClock, nodes, client } = quorumFixture(3);
-    await client(TTL, { reasserts: false }).acquire('a');
+    await (await client(TTL).acquire('a')).transfer();
     const locks = client({ ...TTL, waitMs: Number.POSITIVE_INFINITY });
     const waiting = [locks.acquire('a'), locks.acquire('a'), locks.acquire('a', { fair: true })];
     const refused = Promise.allSettled(waiting);

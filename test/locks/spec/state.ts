@@ -70,7 +70,9 @@ export type RecordFields = Partial<Expiring> & {
     | 'setup'
     | 'unevicted'
     | 'identity'
+    | 'identified'
     | 'asker'
+    | 'lists'
     | 'quorum'
     | `checked:${string}`]?: string | undefined;
 };

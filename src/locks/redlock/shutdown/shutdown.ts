@@ -196,6 +196,7 @@ export class Shutdown {
     const cleanUpMs = cleanUps.size > 0 ? instanceTimeoutOf(settings, settings.ttlMs) : 0;
     await sleep(settings.world, cleanUpMs, undefined, wakerOf(Promise.all(cleanUps)));
     releaseFeed.close();
+    context.overlapCheck?.close();
     sharedTimer.fireAll();
     await Promise.all([endOfTick.whenDrained(), endOfTurn.whenDrained()]); // Flushes the releases queued by the steps above.
     recovery.stopRequests();

@@ -12,6 +12,8 @@ import type { EndOfTickQueue } from '../scheduling/end-of-tick-queue.ts';
 const HASH_FACTOR = 31;
 
 export class InstanceSelector {
+  /** The instances that other clients use alone. A round asks them first, because only they show those clients' locks. */
+  readonly shared: number[] = [];
   readonly #batchers: readonly RequestBatcher[];
   readonly #quorum: Quorum;
   readonly #endOfTurn: EndOfTickQueue;
@@ -30,6 +32,12 @@ export class InstanceSelector {
     this.#endOfTurn = endOfTurn;
     this.#allInstances = [...batchers.keys()];
     this.#hasSpares = hasSpares && quorum.votes < batchers.length;
+  }
+
+  addShared(instance: number): void {
+    const { mayBeSilent, votes } = this.#quorum;
+    if (mayBeSilent > 0 && this.shared.length < votes && !this.shared.includes(instance))
+      this.shared.push(instance);
   }
 
   /** Returns the instances to ask first. If fewer than a quorum are expected to reply, it returns all of them. */
@@ -52,8 +60,10 @@ export class InstanceSelector {
   #selectFrom(first: number): readonly number[] {
     const asked: number[] = [];
     let counted = 0;
-    for (let step = 0; step < this.#batchers.length; step++) {
-      const index = (first + step) % this.#batchers.length;
+    const { shared } = this;
+    for (let step = -shared.length; step < this.#batchers.length; step++) {
+      const index = step < 0 ? shared.at(step)! : (first + step) % this.#batchers.length;
+      if (step >= 0 && shared.includes(index)) continue;
       const { health } = this.#batchers[index]!;
       // An unhealthy instance doesn't count towards the quorum, but is tried from time to time.
       if (!health.isPreferred) {

@@ -60,7 +60,7 @@ export class QuorumLocks {
     const context = buildContext(
       instances,
       options,
-      { profile: resolveProfile(profile), without },
+      { profile: resolveProfile(profile), without, holdsLocks: () => this.work.lockCount > 0 },
       {
         onReconnect: (instance) => this.#onReconnect(instance),
         onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),

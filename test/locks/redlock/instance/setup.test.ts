@@ -36,6 +36,7 @@ function fixture() {
   };
   const inspect = () => new Redlock([nodes[0]!.instance], { world: trueClock, prefix }).inspect('job');
   return {
+    trueClock,
     start,
     use,
     inspect,
@@ -59,8 +60,9 @@ it.each([
   ['a maxTtlMs', [0], { maxTtlMs: 60_000 }, [0]],
   ['a quorum', [0, 1, 2, 3, 4], {}, [0, 1, 2]],
 ])("there is no warning about %s that isn't used any more", async (_, oldServers, options, servers) => {
-  const { start, use, reconnect, warnings } = fixture();
+  const { trueClock, start, use, reconnect, warnings } = fixture();
   await (await start(oldServers, options)).close();
+  if (servers.length > 1) await advanceTime(trueClock, 10_000, 10_000);
   const locks = await start(servers);
   await reconnect();
   await use(locks);

@@ -30,6 +30,7 @@ async function openRunner(instancesToAsk: readonly number[]) {
     evaluate: ({ name }: { name: string }, _: unknown, args: readonly string[]) =>
       new Promise((resolve) => {
         if (name === 'check') resolve('checked signs=both id=id since=0 node_term=id/');
+        else if (name === 'identify') resolve(`identified identity=${index} now_ms=0 age_ms=0`);
         else if (!settles.has(index)) settles.set(index, resolve);
       }).then((reply) => tagReply(args, reply)),
   }));

@@ -57,8 +57,9 @@ describe('acquire', () => {
     await flushPending();
     for (const { receivedScriptNames } of nodes) receivedScriptNames.length = 0;
     await client().acquire('a');
-    // The check of a new client is sent together with its first request.
-    for (const { receivedScriptNames: arrived } of nodes) expect(arrived).toEqual(['check', 'acquire']);
+    // A new client's list and check are sent together with its first request. Nothing waits for its second list.
+    for (const { receivedScriptNames: arrived } of nodes)
+      expect(arrived).toEqual(['identify', 'check', 'acquire', 'identify']);
   });
 
   it("reports each instance's failure when there is no quorum, and leaves no lock behind", async () => {

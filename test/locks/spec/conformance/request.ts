@@ -8,7 +8,7 @@ import { admitRequest } from '../../../../src/locks/redlock/script/admit.ts';
 import { adoptRequest, undoAdoptionRequest } from '../../../../src/locks/redlock/script/adopt.ts';
 import { evictionsRequest } from '../../../../src/locks/redlock/script/evictions.ts';
 import { extendRequest, parseExtended } from '../../../../src/locks/redlock/script/extend.ts';
-import { identifyRequest } from '../../../../src/locks/redlock/script/identify.ts';
+import { createServerList, identifyRequest } from '../../../../src/locks/redlock/script/identify.ts';
 import { inspectRequest } from '../../../../src/locks/redlock/script/inspect.ts';
 import { joinRequest } from '../../../../src/locks/redlock/script/join.ts';
 import { peekRequest } from '../../../../src/locks/redlock/script/peek.ts';
@@ -30,13 +30,26 @@ import {
 } from '../../../../src/locks/redlock/script/wait.ts';
 import { writerWaitingRequest } from '../../../../src/locks/redlock/script/want.ts';
 import { dateEvictions, touchBackup } from '../backup.ts';
+import { identify } from '../identify.ts';
 import * as spec from '../lock.ts';
 import { line, scan } from '../queue.ts';
-import { type Admission, admit, identify, inspect } from '../restart.ts';
+import { type Admission, admit, inspect } from '../restart.ts';
 import type { Reply, Resource, Server } from '../state.ts';
 import { type Draw, PERMIT_WAITERS, WAITERS } from './draw.ts';
 import { keysOf, lineKeysOf, RECORD } from './encode.ts';
 import { drawJobRequest } from './job.ts';
+
+/** The first list's ID is a prefix of the second's. */
+const SERVER_LISTS = [
+  ['x', 'y'],
+  ['x', 'y', 'z'],
+  [undefined, 'x', 'y'],
+].map((identities) =>
+  createServerList(
+    identities.map((identity, index) => ({ identity, name: `host-${index}%3A6379` })),
+    1,
+  ),
+);
 
 export interface DrawnRequest {
   readonly value: string;
@@ -264,9 +277,18 @@ export const REQUESTS = {
   schedule: drawJobRequest,
   inspect: kind(0, ({ value }) => [inspectRequest(RECORD, value), (server) => inspect(server, value)]),
   identify: kind(0, ({ value }, draw) => {
-    const list = { readAtMs: draw.state.nowMs, mayBeSilent: 1, identities: ['x', 'y', value] };
-    const request = identifyRequest(value, draw.pick([list, undefined]));
-    return [request, (server) => identify(server, value, request.args[1]!)];
+    const { nowMs } = draw.state;
+    const params = {
+      name: value,
+      graceMs: draw.pick([10_102, 60_602]),
+      list: draw.pick([...SERVER_LISTS, undefined]),
+      isAdmitted: draw.chance(0.5),
+      rank: draw.pick([undefined, undefined, nowMs - 5_000, nowMs + 5]),
+      readAtMs: draw.pick([0, nowMs - 3_000, nowMs]),
+      leaseMs: draw.pick([1_000, 10_000, 3_600_000]),
+      withdrawn: SERVER_LISTS.filter(() => draw.chance(0.15)).map(({ id }) => id),
+    };
+    return [identifyRequest(params), (server) => identify(server, params)];
   }),
   evictions: kind(0, (_, draw) => {
     const [node, sighting] = [

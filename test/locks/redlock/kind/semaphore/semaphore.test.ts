@@ -53,7 +53,13 @@ describe('a semaphore', () => {
       expect(found).toBeInstanceOf(Lock);
       expect(found?.slot).toBe(held[17]?.slot);
       const asked = nodes[0]?.receivedScriptNames.slice(before).filter((name) => name !== 'release');
-      expect(asked).toEqual(['check', 'acquire', ...lookups, 'acquire']);
+      expect(asked).toEqual([
+        ...(servers > 1 ? ['identify'] : []),
+        'check',
+        'acquire',
+        ...lookups,
+        'acquire',
+      ]);
     },
   );
 

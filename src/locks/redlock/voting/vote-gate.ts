@@ -1,0 +1,155 @@
+/**
+ * Holds back or discards the replies to a round while clients with other servers may have the same lock. Most rounds need no
+ * gate. It can delay a vote or turn it against the lock, but never creates a grant.
+ *
+ * - Replies wait for the comparison of server lists (overlap-check.ts), and then count as far as its result allows.
+ * - Grants wait briefly for a server that other clients use alone. If such a client holds the lock, they count as refusals.
+ */
+
+import type { LeaseReply } from '../core/vote.ts';
+import { warnOfOtherServers } from '../instance/warning.ts';
+import type { Failure } from '../message/answer.ts';
+import { isSingleServerValue } from '../message/lock-value.ts';
+import type { LeaseRequest } from '../message/request.ts';
+import { DEFAULT_SPARE_AFTER_MS, instanceTimeoutOf } from '../option.ts';
+import type { TimedOperation } from '../scheduling/shared-timer.ts';
+import type { Held } from '../script/acquire.ts';
+import type { OverlapCheck } from './overlap-check.ts';
+import type { QuorumContext } from './quorum-context.ts';
+
+export type GateCollaborators = Pick<
+  QuorumContext,
+  'settings' | 'quorum' | 'batchers' | 'sharedTimer' | 'instanceSelector' | 'overlapCheck'
+>;
+
+type Reply = LeaseReply | Failure;
+
+export interface GatedRound {
+  readonly request: LeaseRequest;
+  send(instance: number): void;
+  /** Sends the request to an instance, unless it has been asked. */
+  include(instance: number): void;
+  count(reply: Reply, instance: number): void;
+  releaseGrant(instance: number): void;
+}
+
+const UNPROVEN_MESSAGE = 'another client with this prefix lists other servers, and may not use this one';
+
+/** Whether a client of one server holds the lock, although this quorum could win it without that server. */
+export function isHeldAlone({ quorum }: Pick<QuorumContext, 'quorum'>, reply: Reply): reply is Held {
+  return reply.kind === 'held' && quorum.mayBeSilent > 0 && isSingleServerValue(reply.holder ?? '');
+}
+
+export class VoteGate implements TimedOperation {
+  dueAtMs = 0;
+  timerLink: TimedOperation['timerLink'];
+  readonly #context: GateCollaborators;
+  readonly #round: GatedRound;
+  readonly #heldBack: (readonly [Reply, number])[] = [];
+  /** A refused client sends no request, because its grants would get in the way of the other client. */
+  readonly #unsent = new Set<number>();
+  readonly #answered = new Set<number>();
+  #stopWaitingForCheck: (() => void) | undefined;
+  #awaitsSharedServers: boolean;
+  #singleServerHolder: Held | undefined;
+
+  /** @param check set if the round must wait for its exchange */
+  constructor(context: GateCollaborators, round: GatedRound, check: OverlapCheck | undefined) {
+    this.#context = context;
+    this.#round = round;
+    this.#awaitsSharedServers = round.request.isAcquisition;
+    this.#stopWaitingForCheck = check?.onFinished(() => this.#onChecked());
+  }
+
+  ask(instance: number): void {
+    if (this.#stopWaitingForCheck === undefined || this.#context.overlapCheck?.conflict === undefined) {
+      this.#round.send(instance);
+      return;
+    }
+    this.#unsent.add(instance);
+    this.#startTimer();
+  }
+
+  onReply(reply: Reply, instance: number): void {
+    const { settings, batchers, instanceSelector } = this.#context;
+    this.#answered.add(instance);
+    if (this.#round.request.isAcquisition && isHeldAlone(this.#context, reply)) {
+      this.#singleServerHolder = reply;
+      instanceSelector.addShared(instance);
+      warnOfOtherServers(
+        settings.prefix,
+        `locks the same names on ${batchers[instance]!.instance.name} alone`,
+      );
+    }
+    this.#heldBack.push([reply, instance]);
+    this.#advance();
+  }
+
+  onDue(): void {
+    if (this.#stopWaitingForCheck === undefined) this.#awaitsSharedServers = false;
+    this.#context.overlapCheck?.stopWaiting();
+    this.#onChecked();
+  }
+
+  /** Called once the round is decided, so that its late grants are released without delay. */
+  open(): void {
+    this.#awaitsSharedServers = false;
+    this.#unsent.clear();
+    this.#onChecked();
+  }
+
+  #onChecked(): void {
+    const cause = this.#context.overlapCheck?.conflict;
+    this.#stopWaitingForCheck?.();
+    this.#stopWaitingForCheck = undefined;
+    this.#context.sharedTimer.delete(this);
+    for (const instance of this.#unsent)
+      if (cause === undefined) this.#round.send(instance);
+      else this.#heldBack.push([{ kind: 'down', cause }, instance]);
+    this.#unsent.clear();
+    this.#advance();
+  }
+
+  #advance(): void {
+    const hasAnswer = this.#heldBack.some(([{ kind }]) => kind !== 'down');
+    if (hasAnswer && (this.#stopWaitingForCheck !== undefined || this.#askSharedServers())) {
+      this.#startTimer();
+      return;
+    }
+    if (this.#stopWaitingForCheck === undefined) this.#context.sharedTimer.delete(this);
+    for (const [reply, instance] of this.#heldBack.splice(0)) {
+      const refusal = this.#findRefusal(reply, instance);
+      if (refusal !== undefined && reply.kind === 'granted') this.#round.releaseGrant(instance);
+      this.#round.count(refusal ?? reply, instance);
+    }
+  }
+
+  /** Returns whether the reply of a server that other clients use alone is still to come. */
+  #askSharedServers(): boolean {
+    const { instanceSelector, batchers, overlapCheck } = this.#context;
+    if (!this.#awaitsSharedServers || overlapCheck?.conflict !== undefined) return false;
+    const awaited = instanceSelector.shared.filter(
+      (each) => !this.#answered.has(each) && batchers[each]!.health.isPreferred,
+    );
+    for (const instance of awaited) this.#round.include(instance);
+    return awaited.length > 0;
+  }
+
+  #findRefusal(reply: Reply, instance: number): Reply | undefined {
+    const { conflict, unproven } = this.#context.overlapCheck ?? {};
+    if (conflict !== undefined) return { kind: 'down', cause: conflict };
+    if (reply.kind !== 'granted' && reply.kind !== 'extended') return undefined;
+    if (this.#singleServerHolder !== undefined) return this.#singleServerHolder;
+    return unproven?.includes(instance) ? { kind: 'down', cause: new Error(UNPROVEN_MESSAGE) } : undefined;
+  }
+
+  #startTimer(): void {
+    const { settings, sharedTimer } = this.#context;
+    if (this.timerLink !== undefined) return;
+    const timeoutMs = instanceTimeoutOf(settings, this.#round.request.ttlMs);
+    const sharedMs = Math.min(Math.max(settings.spareAfterMs, DEFAULT_SPARE_AFTER_MS), timeoutMs);
+    this.dueAtMs =
+      settings.world.monotonicMs() + (this.#stopWaitingForCheck === undefined ? sharedMs : timeoutMs);
+    sharedTimer.add(this);
+  }
+}
