@@ -64,6 +64,16 @@ it('only needs INFO to notice a failback if a process has never seen the master 
   expect(await propertyFor('all', 3, ['identifiable'])).toBeUndefined();
 });
 
+it.each(['conflicting lists, both start at once', 'conflicting lists, a long lock'] as const)(
+  'the scenario %s has two holders if the clients do not compare their lists',
+  async (name) => {
+    const scenario = scenarioOf(name, 'quick', { comparesLists: false });
+    expect((await search(scenario, { caches, only: 'one holder' })).counterexample?.property).toBe(
+      'one holder',
+    );
+  },
+);
+
 it.each(AUDITED_MUTANTS)(
   'the model checker finds a violated guarantee in a deliberately broken lock with $name',
   async ({ scenario, subject, breaks }) => {

@@ -36,6 +36,8 @@ export const DEFAULT_DEPLOYMENT: Deployment = {
     options: {},
     clientOptions: [],
     neighbours: [],
+    listSizes: [],
+    comparesLists: false,
     limit: undefined,
     periodMs: 60_000,
   },

@@ -246,7 +246,7 @@ export function start(
   const replacements = new Map(
     Object.entries<Script>(scripts).map(([name, script]) => [loadScripts()[name as ScriptName].sha1, script]),
   );
-  const { servers, isCluster, clocksMs, limit } = deployment;
+  const { servers, isCluster, clocksMs, limit, comparesLists } = deployment;
   const limits = limit && {
     limits: {
       sampledPermits: limit,
@@ -326,7 +326,11 @@ export function start(
         isCluster,
         rate,
         options: optionsOf(deployment, index),
-        safeguards: { ...safeguards, ...limits },
+        safeguards: {
+          ...safeguards,
+          ...limits,
+          ...(comparesLists && { comparesServersInSimulations: true }),
+        },
       }),
       ...{ status: 'running', isWriting: false, calledAtMs: 0 },
     })),

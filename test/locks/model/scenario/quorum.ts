@@ -1,7 +1,59 @@
 /** The scenarios for three servers. */
-import { HELD, type Outline, RESTARTS, THREE, TICKET, WARM_THREE } from './outline.ts';
+import { acquireAndRelease, HELD, type Outline, RESTARTS, THREE, TICKET, WARM_THREE } from './outline.ts';
+
+/** The first client lists three of five servers, and the second all. */
+const CONFLICTING_LISTS = {
+  servers: 5,
+  clocksMs: [0, 2_000, -3_000, 1_000, 0],
+  listSizes: [3, 5],
+  comparesLists: true,
+  options: { spareAfterMs: 0 },
+  // A list that takes over from a conflicting one may not have seen its last fencing token.
+  despite: { switchedOff: [], only: 'one holder' },
+} as const;
+/** Both clients have used their servers, and both leases have expired. */
+const STARTED = [...acquireAndRelease('c2'), '12000 ms pass', ...acquireAndRelease('c1'), '40000 ms pass'];
 
 export const QUORUMS = {
+  'conflicting lists, both start at once': {
+    ...CONFLICTING_LISTS,
+    setup: [...STARTED, 'c1–i1 is cut', 'c2–i2 is cut'],
+    moves: ['try', 'release', 'wait for a deadline'],
+    quick: [2, 0, 0, 1],
+    small: [2, 0, 1, 1],
+    large: [3, 0, 1, 1],
+  },
+  'conflicting lists, a long lock': {
+    ...CONFLICTING_LISTS,
+    setup: [...STARTED, 'c1–i1 is cut', 'c1 tries to acquire for a minute'],
+    moves: ['try', 'restart empty', 'wait long'],
+    quick: [1, 1, 0, 1],
+    small: [1, 1, 0, 1],
+    large: [2, 1, 1, 1],
+  },
+  'compared lists, a server is added': {
+    servers: 4,
+    clocksMs: [0, 2_000, -3_000, 1_000],
+    listSizes: [3, 4],
+    comparesLists: true,
+    setup: [...acquireAndRelease('c2'), ...acquireAndRelease('c1')],
+    moves: ['try', 'release', 'restart empty', 'wait'],
+    goals: ['lock'],
+    quick: [1, 1, 0, 0],
+    small: [2, 1, 0, 0],
+    large: [2, 1, 1, 1],
+  },
+  'compared lists, restarts': {
+    ...THREE,
+    clients: 3,
+    comparesLists: true,
+    setup: WARM_THREE,
+    moves: ['try', 'crash', ...RESTARTS, 'wait'],
+    goals: ['lock'],
+    quick: [1, 1, 0, 0],
+    small: [1, 1, 1, 0],
+    large: [2, 2, 0, 1],
+  },
   'three servers, a holder that is closed or unanswered': {
     ...THREE,
     setup: [...WARM_THREE, 'c1 tries to acquire for a minute'],

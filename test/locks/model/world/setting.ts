@@ -23,6 +23,10 @@ export interface Neighbour {
 export interface Deployment {
   readonly servers: number;
   readonly clients: number;
+  /** How many servers each client lists, beginning with the first; by default, all. */
+  readonly listSizes: readonly number[];
+  /** Whether quorums exchange their lists of servers (identify.lua), which multiplies the states. */
+  readonly comparesLists: boolean;
   /** The library of each client; by default, tidelock. */
   readonly libraries: readonly Library[];
   readonly replies: ProcessSetup['replies'];
@@ -99,7 +103,9 @@ export function libraryOf(deployment: Deployment, client: number): Library {
 }
 
 export function serverCountOf(deployment: Deployment, client: number): number {
-  return neighbourOf(deployment, client)?.isAlone === true ? 1 : deployment.servers;
+  return neighbourOf(deployment, client)?.isAlone === true
+    ? 1
+    : (deployment.listSizes[client] ?? deployment.servers);
 }
 
 export function optionsOf(deployment: Deployment, client: number): ProcessSetup['options'] {
