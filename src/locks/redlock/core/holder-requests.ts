@@ -52,11 +52,15 @@ export class Holder {
   /**
    * Asks whether a server still has the lock, and reclaims it during a grace period. Undefined once it has expired.
    * @param onRecordSkipped called if the hash slot is migrating, so that only the lock's own keys can be checked
+   * @param action `extend` also makes the server's copy last until the deadline, in case it has missed an extension
    */
-  confirmation(onRecordSkipped?: () => void): Request<ExtendReply> | undefined {
+  confirmation(
+    onRecordSkipped?: () => void,
+    action: Extension['action'] = 'assert',
+  ): Request<ExtendReply> | undefined {
     const { claim, keyTtlMs: ttlMs, remainingMs } = this.deadline;
     if (remainingMs === 0) return undefined;
-    const reclaiming = this.#reclaiming({ ttlMs, token: this.token, action: 'assert' });
+    const reclaiming = this.#reclaiming({ ttlMs, token: this.token, action });
     const fallback = (reply: ExtendReply | Failure, server: AnsweringServer) => {
       if (reply.kind !== 'down' || !isSlotMigrationError(reply.cause))
         return reclaiming.fallback?.(reply, server);
