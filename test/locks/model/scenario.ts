@@ -3,6 +3,7 @@ import { NEEDS } from './scenario/assumption.ts';
 import { DEFAULTS } from './scenario/default.ts';
 import { DELAYS } from './scenario/delay.ts';
 import { DROP_IN } from './scenario/drop-in.ts';
+import { IDLE_LOCKS } from './scenario/idle-lock.ts';
 import { LOCKS } from './scenario/lock.ts';
 import { NEIGHBOURS } from './scenario/neighbour.ts';
 import { OPTIONS } from './scenario/option.ts';
@@ -43,7 +44,16 @@ export const DEFAULT_DEPLOYMENT: Deployment = {
   },
 };
 
-const OUTLINES = { ...LOCKS, ...DEFAULTS, ...QUORUMS, ...RENEWALS, ...SEMAPHORES, ...OPTIONS, ...DROP_IN };
+const OUTLINES = {
+  ...LOCKS,
+  ...DEFAULTS,
+  ...QUORUMS,
+  ...IDLE_LOCKS,
+  ...RENEWALS,
+  ...SEMAPHORES,
+  ...OPTIONS,
+  ...DROP_IN,
+};
 
 export type ScenarioName = keyof typeof OUTLINES;
 

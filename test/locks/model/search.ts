@@ -253,6 +253,7 @@ export function start(
       busyFreeShare: 1,
       rounds: limit,
       idlePollers: limit,
+      frequentPollers: limit,
       confirmations: limit,
       requestsInCall: limit,
       probedRecords: limit,

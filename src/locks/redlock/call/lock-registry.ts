@@ -25,7 +25,7 @@ export class LockRegistry implements HeldLockOwner {
   #reconnectedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(services: SharedServices, work: RunningWork, shutdown: Shutdown) {
-    this.watcher = new LockWatcher(services.context);
+    this.watcher = new LockWatcher(services.context, services.recovery);
     this.#services = services;
     this.#work = work;
     this.#shutdown = shutdown;

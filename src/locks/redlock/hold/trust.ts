@@ -1,9 +1,11 @@
 /**
  * Limits the trust in a lock whose TTL exceeds the grace period. A server that loses such a lock grants it again one grace period
- * later. So the holder only relies on it for that long after sending the last request that a quorum has confirmed.
+ * later. So the holder only relies on it for that long after the last time at which a quorum is known to have stored it.
  */
 import { driftAllowanceMs } from '../core/ballot.ts';
-import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
+import type { Deadline } from '../core/deadline.ts';
+import { type ClockReading, elapsedMs, type Lease } from '../core/validity.ts';
+import type { Verdict } from '../error.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 
 type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'safeguards' | 'restartPolicy'>;
@@ -20,8 +22,8 @@ export function trustPeriodMs(context: Collaborators): number {
 }
 
 /**
- * A series of polls of one record that all servers have confirmed without a grace period, each within the trust period of the one
- * before. A loss in that time would have shown as a grace period, so these polls also vouch for the record's other locks.
+ * A series of polls that one server has confirmed for one record without naming a grace period, each within the trust period of
+ * the one before. Data loss in that time would have shown as a grace period, so the server has kept all locks of that record.
  */
 export class CleanPolls {
   readonly #context: Collaborators;
@@ -31,27 +33,77 @@ export class CleanPolls {
     this.#context = context;
   }
 
-  add(sentAt: ClockReading): void {
-    const now = readClocks(this.#context.settings.world);
-    if (this.#series === undefined || !this.#isWithinTrust(this.#series.lastSentAt, now))
-      this.#series = { firstAnsweredAt: now, lastSentAt: sentAt };
-    else this.#series.lastSentAt = laterOf(this.#series.lastSentAt, sentAt);
-  }
-
-  /** Returns the latest time at which a lock that was confirmed at `confirmedAt` is known to have been on its servers. */
-  vouchFor(confirmedAt: ClockReading): ClockReading {
-    return laterOf(confirmedAt, this.lastPollCovering(confirmedAt));
-  }
-
-  /** Returns when the last poll was sent, unless there is a gap between the series and that confirmation. */
-  lastPollCovering(confirmedAt: ClockReading): ClockReading | undefined {
+  /** Identifies the series. Undefined if there is none that a poll could still continue. */
+  findRunningSeries(now: ClockReading): object | undefined {
     const series = this.#series;
-    return series && this.#isWithinTrust(confirmedAt, series.firstAnsweredAt) ? series.lastSentAt : undefined;
+    return series && isWithinTrust(this.#context, series.lastSentAt, now) ? series : undefined;
   }
 
-  #isWithinTrust(from: ClockReading, to: ClockReading): boolean {
-    return elapsedMs(from, to) < trustPeriodMs(this.#context);
+  add(sentAt: ClockReading, now: ClockReading): void {
+    if (this.#series !== undefined && isWithinTrust(this.#context, this.#series.lastSentAt, now))
+      this.#series.lastSentAt = laterOf(this.#series.lastSentAt, sentAt);
+    else this.#series = { firstAnsweredAt: now, lastSentAt: sentAt };
   }
+
+  /** Whether the polls vouch for a lock that the server stored at `storedAt`, because no grace period fits in between. */
+  covers(storedAt: ClockReading): boolean {
+    return this.#series !== undefined && isWithinTrust(this.#context, storedAt, this.#series.firstAnsweredAt);
+  }
+
+  /** Returns the latest time at which the server is known to have kept a lock that it stored at `storedAt`. */
+  vouchFor(storedAt: ClockReading): ClockReading {
+    return this.covers(storedAt) ? laterOf(storedAt, this.#series?.lastSentAt) : storedAt;
+  }
+}
+
+/** A grant or an extension. */
+export interface WonRound {
+  readonly lease: Lease;
+  readonly verdicts: readonly Verdict[];
+}
+
+/**
+ * Tracks the servers that are known to store a lock until the end of its current lease. Polls only vouch for the lock on those.
+ * Only a request that writes the TTL is evidence: a server that merely has the lock may have missed its last extension.
+ */
+export class KnownCopies {
+  readonly #deadline: Deadline;
+  #lease: Lease | undefined;
+  /** For each server, when the last request was sent that has stored the lock there under `#lease`. */
+  #storedAt: (ClockReading | undefined)[] = [];
+  #countedRound: WonRound | undefined;
+
+  constructor(deadline: Deadline) {
+    this.#deadline = deadline;
+  }
+
+  storedAt(instance: number): ClockReading | undefined {
+    return this.#lease === this.#deadline.lease ? this.#storedAt[instance] : undefined;
+  }
+
+  /** Counts the votes of a round, once. */
+  addRound(round: WonRound): void {
+    if (round === this.#countedRound) return;
+    this.#countedRound = round;
+    for (const [instance, { kind }] of round.verdicts.entries())
+      if (kind === 'granted') this.add(instance, round.lease, round.lease.since);
+  }
+
+  /** @param lease the lease whose TTL the request has carried */
+  add(instance: number, lease: Lease, sentAt: ClockReading): void {
+    if (lease !== this.#deadline.lease) return;
+    if (lease !== this.#lease) [this.#lease, this.#storedAt] = [lease, []];
+    this.#storedAt[instance] = laterOf(sentAt, this.#storedAt[instance]);
+  }
+
+  /** Forgets a copy that a request has found missing, unless a later one has stored it again. */
+  remove(instance: number, sentAt: ClockReading): void {
+    if (laterOf(sentAt, this.#storedAt[instance]) === sentAt) this.#storedAt[instance] = undefined;
+  }
+}
+
+export function isWithinTrust(context: Collaborators, from: ClockReading, to: ClockReading): boolean {
+  return elapsedMs(from, to) < trustPeriodMs(context);
 }
 
 export function laterOf(a: ClockReading, b: ClockReading | undefined): ClockReading {

@@ -2,7 +2,9 @@
 export const DEFAULT_LIMITS = {
   /** Up to this many locks poll even if they are idle, so that `isHeld` reflects a forced release. */
   idlePollers: 16,
-  /** The most confirmations that wait for one server after its restart. This stays well below the limit of its Backlog. */
+  /** While more locks than this poll, the idle ones poll half as often. A cluster can need one for each of its 16,384 slots. */
+  frequentPollers: 1_024,
+  /** The most confirmations that wait for one server after its restart or return. This stays well below the limit of its Backlog. */
   confirmations: 512,
   /** While this many rounds and queries are in flight, further calls wait. With their releases, they fit into a Backlog. */
   rounds: 4_096,

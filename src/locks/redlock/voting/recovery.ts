@@ -96,8 +96,13 @@ export class Recovery {
    * rejoin later, perhaps while another instance is down. A single instance needs no others, and rejoins on demand.
    */
   rejoinAfter(key: string, leftMs: number): void {
-    const { settings, batchers, cancellations } = this.#context;
-    if (batchers.length === 1 || cancellations.isClosed) return;
+    if (this.#context.batchers.length > 1) this.recoverAfter(key, leftMs);
+  }
+
+  /** Like `rejoinAfter`, but also for a single instance. If a grace period is still running by then, this waits for its end. */
+  recoverAfter(key: string, leftMs: number): void {
+    const { settings, cancellations } = this.#context;
+    if (cancellations.isClosed) return;
     const known = this.#recoveryStateOf(key);
     const rejoin = async () => {
       known.graceEndTimer = undefined;
@@ -141,7 +146,7 @@ export class Recovery {
     const leftMs = states.flatMap((state) =>
       state.kind === 'quarantined' && state.remainingMs > 0 ? [state.remainingMs] : [],
     );
-    if (leftMs.length > 0) this.rejoinAfter(key, Math.min(...leftMs));
+    if (leftMs.length > 0) this.recoverAfter(key, Math.min(...leftMs));
   }
 
   #recoveryStateOf(key: string): RecordRecoveryState {
