@@ -28,6 +28,7 @@ const BENCHMARKS = [
   'lock/refusal',
   'lock/saturation',
   'lock/burst',
+  'lock/idle',
   'lock/minority',
   'lock/restart',
   'lock/fence',

@@ -38,8 +38,9 @@ async function isResponding(port: number): Promise<boolean> {
 export async function startServerProcess(
   command: string,
   args: (port: number) => string[],
+  fixedPort?: number,
 ): Promise<ServerProcess> {
-  const port = await findFreePort();
+  const port = fixedPort ?? (await findFreePort());
   const child: ChildProcess = spawn(command, args(port), { stdio: 'ignore' });
   const kill = (): void => {
     process.off('exit', kill);
@@ -66,11 +67,13 @@ export function startTidelock(...nodeFlags: string[]): Promise<ServerProcess> {
   ]);
 }
 
-export function startRedis(...options: string[]): Promise<ServerProcess> {
-  return startServerProcess('redis-server', (port) => [
-    ...['--port', String(port), '--save', '', '--appendonly', 'no'],
-    ...options,
-  ]);
+export async function startRedis(...options: string[]): Promise<ServerProcess> {
+  return startRedisOn(await findFreePort(), ...options);
+}
+
+export function startRedisOn(port: number, ...options: string[]): Promise<ServerProcess> {
+  const args = ['--port', String(port), '--save', '', '--appendonly', 'no', ...options];
+  return startServerProcess('redis-server', () => args, port);
 }
 
 export function isInstalled(command: string): boolean {
