@@ -85,7 +85,7 @@ async function restingFixture(servers: number) {
   await rival.using('warm-up', {}, () => {});
   await holder.acquire('poller', { ttlMs: 2 * HOUR_MS });
   await pass(2_500);
-  return { nodes, links, timers, pass, hold, countConfirmations, expectOneHolder };
+  return { nodes, links, world, timers, pass, hold, countConfirmations, expectOneHolder };
 }
 
 /** Unlike `isHeld`, this doesn't give the lock up, which would hide a trust that comes back. */
@@ -99,12 +99,21 @@ function prepareRollback(node: Node): () => void {
 
 describe('resting locks', () => {
   it.each([1, 3])('set no timers and send no requests on %i healthy servers', async (servers) => {
-    const { hold, timers, countConfirmations } = await restingFixture(servers);
+    const { hold, timers, pass, countConfirmations } = await restingFixture(servers);
     const locks = await hold(100);
     timers.count = 0;
     expect(await countConfirmations()).toEqual(Array(servers).fill(10));
+    await pass(45_000);
     expect(timers.count).toBeLessThan(locks.length);
     expect(locks.every(isTrusted)).toBe(true);
+  });
+
+  it('end on time after the wall clock has jumped', async () => {
+    const { hold, world, pass } = await restingFixture(1);
+    const locks = await hold(5, 100_000);
+    world.step(80_000);
+    await pass(18_000);
+    expect(locks.map(({ held }) => held.state)).toEqual(Array(5).fill('lost'));
   });
 
   it.each(['down', 'hung'] as const)('cost nothing while one server of three is %s', async (state) => {

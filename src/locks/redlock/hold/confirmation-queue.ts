@@ -25,6 +25,10 @@ export class ConfirmationQueue {
     this.#options = options;
   }
 
+  get hasBacklog(): boolean {
+    return this.#waiting.size > 0;
+  }
+
   add(locks: readonly QueuedLock[]): void {
     for (const lock of locks) this.#waiting.add(lock);
     this.#send();
