@@ -163,6 +163,16 @@ describe('resting locks', () => {
     }
   });
 
+  it('are copied to a server that answers too slowly to count as responsive', async () => {
+    const { hold, nodes, links, pass } = await restingFixture(3);
+    links[0]!.state = 'down';
+    await hold(3);
+    nodes[0]!.linkBehaviour = () => ({ replyDelayMs: 700 });
+    links[0]!.state = 'up';
+    await pass(10_000);
+    expect(['job0', 'job1', 'job2'].map((name) => nodes[0]!.holder(name))).not.toContain(null);
+  });
+
   it("are vouched for by a server that doesn't have the polling lock", async () => {
     const { hold, nodes, links, pass } = await restingFixture(3);
     const locks = await hold(5);
