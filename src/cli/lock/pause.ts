@@ -56,11 +56,10 @@ export async function resumeLocks(options: ServerOptions & { readonly newServer?
 
 /** An empty server looks new by itself, but isn't if another one of its quorum has begun to grant locks. */
 async function assertNewQuorum(servers: readonly LockServer[], prefix: string): Promise<void> {
-  const read = (server: LockServer) => server.call(['HMGET', restartRecordKey(prefix), 'begun', 'ended']);
   try {
-    const records = (await Promise.all(servers.map(read))) as [begun: unknown, ended: unknown][];
-    const used = servers.find((_, index) => records[index]![0] !== null);
-    if (used !== undefined && records.some((fields) => fields.every((field) => field === null)))
+    const states = await Promise.all(servers.map((server) => readUse(server, prefix)));
+    const used = servers[states.indexOf('granting')];
+    if (used !== undefined && states.includes('empty'))
       throw new Error(
         `this quorum isn't new: ${used.description} has granted locks, which an empty server may have lost. ${FORCE_ADVICE}`,
       );
@@ -68,6 +67,22 @@ async function assertNewQuorum(servers: readonly LockServer[], prefix: string): 
     for (const server of servers) server.close();
     throw error;
   }
+}
+
+/** Returns whether a quorum has admitted any record of this server, and otherwise whether this command has run there. */
+async function readUse(server: LockServer, prefix: string): Promise<'granting' | 'resumed' | 'empty'> {
+  const records = (await checkIsSharded(server, prefix))
+    ? [...(await readServerContents(server, prefix)).pausesByRecord.keys()]
+    : [restartRecordKey(prefix)];
+  let use: 'resumed' | 'empty' = 'empty';
+  for (const batch of splitIntoBatches(records))
+    for (const reply of await server.callAll(batch.map((record) => ['HMGET', record, 'begun', 'ended']))) {
+      if (reply instanceof ServerError) throw reply;
+      const [begun, ended] = reply as readonly unknown[];
+      if (begun !== null) return 'granting';
+      if (ended !== null) use = 'resumed';
+    }
+  return use;
 }
 
 /**

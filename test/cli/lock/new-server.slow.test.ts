@@ -11,6 +11,7 @@ import { type LockClient, Redlock } from '../../../src/redlock.ts';
 import { LAST_RELEASE } from '../../locks/redlock/released/index.ts';
 import { buildCommandLine } from '../../support/cli/command-line.ts';
 import { requireFirstWait } from '../../support/first-wait.ts';
+import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';
 import { clusterAvailable, startCluster } from '../../support/redis/redis-cluster.ts';
 import { RedisProcess } from '../../support/redis/redis-process.ts';
@@ -152,6 +153,33 @@ describe.skipIf(!oracleAvailable)('a new server with a maxTtlMs of an hour (need
       stderr: expect.stringContaining("isn't new"),
     });
     expect(await readRefusal(pod())).toContain('grace period');
+  });
+
+  it('the command refuses a quorum in which only a cluster has kept its data', async () => {
+    const busPort = String(await freePort());
+    const clusterArgs = [
+      '--cluster-enabled',
+      'yes',
+      '--cluster-port',
+      busPort,
+      '--cluster-announce-ip',
+      host,
+    ];
+    const [node, ...others] = await Promise.all([start(...clusterArgs), start(), start()]);
+    await node.call('CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
+    await expect.poll(() => node.call('CLUSTER', 'INFO'), { timeout: 30_000 }).toContain('cluster_state:ok');
+    const cluster = new Cluster([{ host, port: node.port }]);
+    onTestFinished(() => cluster.disconnect());
+    const holder = new Redlock([cluster, ...others.map((server) => open(server))], {
+      quarantineNewServers: false,
+    });
+    await takeSoon(holder);
+    await holder.close();
+    for (const server of others) await server.restart();
+    expect(await resume(node, ...others)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("isn't new"),
+    });
   });
 
   it("a client that has seen the server lose its data doesn't suggest the command", async () => {
