@@ -59,11 +59,11 @@ end
 
 -- Makes the backup match a lock that isn't shared. A reservation needs none, because nobody relies on it. A lock of the redlock
 -- package gets none, because that package wouldn't remove it.
-function backups.refresh(lock)
+function backups.refresh(lock, now)
   local content = redis.pcall('GET', lock) -- tidelock: ignore missing-key
   if type(content) ~= 'table' then
     local has_token = content and string.find(content, '|[1-9]%d*$') ~= nil
-    backups.note(lock, has_token and backups.lasting(lock, redis.call('PTTL', lock) + now_ms(), content)) -- tidelock: ignore missing-key
+    backups.note(lock, has_token and backups.lasting(lock, redis.call('PTTL', lock) + now, content)) -- tidelock: ignore missing-key
   end
 end
 

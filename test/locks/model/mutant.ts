@@ -108,7 +108,7 @@ const EVICTION_MUTANTS: readonly (readonly [name: string, ScenarioName, Edit])[]
     [/(?<!function )backups.restore\(record\)/, '', 'acquire'],
   ],
   ['no restore for a waiter', 'eviction, hand-over', [/(?<!function )backups.restore\(record\)/, '', 'wait']],
-  ['no backup of an extension', 'eviction, one server', ['backups.refresh(KEYS[i])', '', 'extend']],
+  ['no backup of an extension', 'eviction, one server', ['backups.refresh(KEYS[i], now)', '', 'extend']],
   ['no backup of a hand-over', 'eviction, hand-over', [/backups.note\(lock, backup_fields.*/, '', 'release']],
   [
     'no backup of a reader',
