@@ -99,13 +99,16 @@ function prepareRollback(node: Node): () => void {
 
 describe('resting locks', () => {
   it.each([1, 3])('set no timers and send no requests on %i healthy servers', async (servers) => {
-    const { hold, timers, pass, countConfirmations } = await restingFixture(servers);
-    const locks = await hold(100);
-    timers.count = 0;
-    expect(await countConfirmations()).toEqual(Array(servers).fill(10));
-    await pass(45_000);
-    expect(timers.count).toBeLessThan(locks.length);
-    expect(locks.every(isTrusted)).toBe(true);
+    const countTimers = async (lockCount: number) => {
+      const { hold, timers, pass, countConfirmations } = await restingFixture(servers);
+      const locks = await hold(lockCount);
+      timers.count = 0;
+      expect(await countConfirmations()).toEqual(Array(servers).fill(10));
+      await pass(45_000);
+      expect(locks.every(isTrusted)).toBe(true);
+      return timers.count;
+    };
+    expect(await countTimers(100)).toBe(await countTimers(1));
   });
 
   it('end on time after the wall clock has jumped', async () => {
