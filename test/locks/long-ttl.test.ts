@@ -111,6 +111,18 @@ describe('resting locks', () => {
     expect(await countTimers(100)).toBe(await countTimers(1));
   });
 
+  it('are all reclaimed if that outlasts the grace period, as long as no rival asks', async () => {
+    const { nodes, hold, links, pass } = await restingFixture(1);
+    await hold(300);
+    nodes[0]!.restartWith(new Engine().snapshot());
+    links[0]!.state = 'hung';
+    for (let step = 0; step < 120; step++) {
+      for (const run of links[0]!.stalled.splice(0)) run();
+      await pass(500);
+    }
+    expect(nodes[0]!.engine.call('KEYS', 'lock:{job*')).toHaveLength(300);
+  });
+
   it('end on time after the wall clock has jumped', async () => {
     const { hold, world, pass } = await restingFixture(1);
     const locks = await hold(5, 100_000);
