@@ -42,6 +42,8 @@ export interface CheckReply {
   readonly since: string;
   readonly hasStartedGrace: boolean;
   readonly graceLeftMs: number;
+  /** Whether the grace period only follows an eviction, which each hash slot notices by itself. */
+  readonly isEviction: boolean;
   /** Whether this client has seen other data at this address, so that an empty server can't be new. */
   readonly hasSeenOtherData: boolean;
   /** The cluster node's ID and its term as a master, which changes with every promotion. */
@@ -81,6 +83,7 @@ function parseChecked(answer: Answer): CheckReply | undefined {
     id: field('id'),
     since: field('since'),
     hasStartedGrace: field('grace') === 'begun',
+    isEviction: field('grace') === 'evicted',
     graceLeftMs: Number(field('grace_left_ms')),
     hasSeenOtherData: field('reason') === 'data_loss',
     nodeTerm: field('node_term'),
