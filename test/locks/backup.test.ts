@@ -252,3 +252,28 @@ it('only waits for an unused hash slot until a grace period after the last evict
   evictAll();
   expect(await tryOrders(40)).toEqual(new Set(['rejected']));
 });
+
+it("doesn't take an eviction for the loss of a whole node, which would make it check every hash slot", async () => {
+  captureWarnings('TIDELOCK_EVICTION');
+  const { clock, cluster, connect } = await evictingCluster('allkeys-lru');
+  for (const { engine } of cluster.nodes) engine.call('CONFIG', 'RESETSTAT');
+  await expect(connect().tryAcquire('order:0')).rejects.toThrow('evicted');
+  await clock.advanceAsync(1_000);
+  const locks = connect();
+  await expect(locks.tryAcquire('order:0')).rejects.toThrow('evicted');
+  await clock.advanceAsync(1_000);
+  for (let index = 1; index < 10; index++)
+    await expect(locks.tryAcquire(`order:${index}`)).rejects.toThrow('evicted');
+  expect(cluster.nodes.flatMap(({ engine }) => engine.call('KEYS', 'app:lock:record:*}'))).toHaveLength(10);
+});
+
+it('removes thousands of expired backups within a few hundred locks', async () => {
+  const { clock, engine, connect } = createEngine();
+  const locks = connect();
+  await Promise.all(
+    Array.from({ length: 5_000 }, (_, index) => locks.acquire(`order:${index}`, { ttlMs: 100 })),
+  );
+  await clock.advanceAsync(201);
+  for (let index = 0; index < 200; index++) await locks.using('job', () => {});
+  expect(backupsIn(engine)).toEqual([]);
+});

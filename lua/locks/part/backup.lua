@@ -9,6 +9,9 @@
 --- @include "server-id"
 --- @include "sweep-due"
 
+-- A sweep takes no further page once it has read this many fields, which takes a few milliseconds.
+local MAX_SWEPT_FIELDS = 2048
+
 -- `stored` has each lock's backup as the call found it, and `changes` the one to write, or false for none.
 local backups = { stored = {}, changed_locks = {}, changes = {} }
 
@@ -57,6 +60,11 @@ function backups.note_reader(lock, value, ends_ms, now)
   end
 end
 
+-- Returns whether the call has found a backup of this value's exclusive lock.
+function backups.has(lock, value)
+  return string.find(backups.stored[lock] or '', ' ' .. value .. '|', 1, true)
+end
+
 -- Makes the backup match a lock that isn't shared. A reservation needs none, because nobody relies on it. A lock of the redlock
 -- package gets none, because that package wouldn't remove it.
 function backups.refresh(lock, now)
@@ -68,19 +76,26 @@ function backups.refresh(lock, now)
 end
 
 -- Removes some of the backups that expired locks have left behind. On average, it reads four fields for every backup that is
--- added, so they can't pile up. The record's field `sweep` begins with the cursor of HSCAN.
+-- added, so they can't pile up, and it goes on while most have expired. The record's field `sweep` begins with HSCAN's cursor.
 local function sweep(added_count, written)
-  local cursor = string.match(redis.call('HGET', KEYS[1], 'sweep') or '0', '^%d+')
-  local page = redis.call('HSCAN', KEYS[1], cursor, 'MATCH', 'held:*', 'COUNT', 64 * added_count)
-  local fields, now, expired = page[2], now_ms(), {}
+  local first_cursor = string.match(redis.call('HGET', KEYS[1], 'sweep') or '0', '^%d+')
+  local cursor, count, now = first_cursor, 64 * added_count, now_ms()
   local shown_now = string.format('%.0f', now)
-  for i = 1, #fields, 2 do
-    -- Comparing the strings first rules out most live backups without parsing them.
-    expired[#expired + 1] = fields[i + 1] < shown_now and backup_fields.parse(fields[i + 1]) <= now and fields[i] or nil
+  for _ = 1, math.ceil(MAX_SWEPT_FIELDS / count) do
+    local page = redis.call('HSCAN', KEYS[1], cursor, 'MATCH', 'held:*', 'COUNT', count)
+    local fields, expired = page[2], {}
+    for i = 1, #fields, 2 do
+      -- Comparing the strings first rules out most live backups without parsing them.
+      expired[#expired + 1] = fields[i + 1] < shown_now and backup_fields.parse(fields[i + 1]) <= now and fields[i] or nil
+    end
+    backup_fields.delete(expired)
+    cursor = page[1]
+    if cursor == '0' or 2 * #expired < count then
+      break
+    end
   end
-  backup_fields.delete(expired)
-  if page[1] ~= cursor then
-    written[#written + 1], written[#written + 2] = 'sweep', page[1] .. ' 0'
+  if cursor ~= first_cursor then
+    written[#written + 1], written[#written + 2] = 'sweep', cursor .. ' 0'
   end
 end
 
@@ -97,7 +112,8 @@ function backups.save(record, written, added_count)
     end
   end
   backup_fields.delete(removed)
-  if added_count > 0 and is_sweep_due(record.high or 0) then
+  -- Reclaims draw no token, so either all of them would sweep or none.
+  if added_count > 0 and record.high ~= tonumber(record.stored_high) and is_sweep_due(record.high) then
     sweep(added_count, written)
   end
   backup_fields.write(written)

@@ -58,14 +58,16 @@ describe.skipIf(!oracleAvailable).each(Object.entries(CLIENTS))('with %s (needs 
     return locks;
   }
 
-  const evict = (policy: string) => async () => {
-    await server.call('CONFIG', 'SET', 'maxmemory-policy', policy, 'maxmemory', '1');
-    await until('the eviction', async () => (await server.keys('lock:{a}')).length === 0);
-    await server.call('CONFIG', 'SET', 'maxmemory-policy', 'noeviction', 'maxmemory', '0');
-  };
+  const evict =
+    (policy: string, name = 'a') =>
+    async () => {
+      await server.call('CONFIG', 'SET', 'maxmemory-policy', policy, 'maxmemory', '1');
+      await until('the eviction', async () => (await server.keys(`lock:{${name}}`)).length === 0);
+      await server.call('CONFIG', 'SET', 'maxmemory-policy', 'noeviction', 'maxmemory', '0');
+    };
 
   it.each<[string, (rival: Redlock, lock: Lock) => Promise<unknown>]>([
-    ['volatile-lru', evict('volatile-lru')],
+    ['DEL', () => server.call('DEL', 'lock:{a}')],
     ['allkeys-lru', evict('allkeys-lru')],
     ['FLUSHALL', () => server.call('FLUSHALL')],
     ['forceRelease', (rival, { token }) => rival.forceRelease('a', { token })],
@@ -83,6 +85,15 @@ describe.skipIf(!oracleAvailable).each(Object.entries(CLIENTS))('with %s (needs 
     });
     await expect(call).rejects.toThrow('another client acquired it before it was released');
     expect(locks.counters.losses).toBe(1);
+  });
+
+  it('using keeps its lock while volatile-lru is turned on and off', async () => {
+    const [locks, rival] = [await openLocks(), await openLocks()];
+    await locks.using('d', async () => {
+      await evict('volatile-lru', 'd')();
+      expect(await rival.tryAcquire('d')).toBeUndefined();
+    });
+    expect(locks.counters.losses).toBe(0);
   });
 
   it("using resolves if the release's reply is lost after a hand-over", async () => {
