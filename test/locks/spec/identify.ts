@@ -1,5 +1,5 @@
 /** The specification of identify.lua: how a server stores the lists of the quorums that use it. No other request reads its fields. */
-import type { IdentifyParams } from '../../../src/locks/redlock/script/identify.ts';
+import { ADMISSION_CODES, type IdentifyParams } from '../../../src/locks/redlock/script/identify.ts';
 import { answer, type Reply, type Server } from './state.ts';
 
 interface Lease {
@@ -41,7 +41,7 @@ export function identify({ record, nowMs, host }: Server, params: IdentifyParams
 /** A lease is never shortened, and its rank never rises. A new list ranks behind all others. */
 function renewLease(
   leases: Lease[],
-  { list, isAdmitted, rank, readAtMs, leaseMs }: IdentifyParams,
+  { list, admission, rank, readAtMs, leaseMs }: IdentifyParams,
   nowMs: number,
 ): Lease[] {
   if (list === undefined) return leases;
@@ -51,7 +51,7 @@ function renewLease(
     ...leases.filter((lease) => lease !== stored),
     {
       id: list.id,
-      details: [Number(isAdmitted), ...list.servers.map(({ name }) => name)].join(','),
+      details: [ADMISSION_CODES[admission], ...list.servers.map(({ name }) => name)].join(','),
       rank: ranks.length > 0 ? Math.min(...ranks) : Math.max(nowMs, ...leases.map((each) => each.rank + 1)),
       readAtMs: Math.max(readAtMs, stored?.readAtMs ?? 0),
       endsAtMs: Math.max(nowMs + leaseMs, stored?.endsAtMs ?? 0),

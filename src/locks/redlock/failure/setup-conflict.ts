@@ -20,12 +20,15 @@ export function findSetupConflict(verdicts: readonly Verdict[]): SetupConflict |
 
 export function createOtherServersConflict(
   prefix: string,
-  otherNames: readonly string[],
-  sharedNames: readonly string[],
+  names: Readonly<Record<'own' | 'other' | 'shared', readonly string[]>>,
 ): SetupConflict {
+  // Clients of clusters are named by their position, so two lists can look alike.
+  const looksAlike =
+    names.own.length === names.other.length && names.other.every((name) => names.own.includes(name));
+  const note = looksAlike ? ' (the same names as here, but not the same servers)' : '';
   return new SetupConflict(
-    `Another client with the prefix "${prefix}" is already using the servers ${otherNames.toSorted().join(', ')}, and shares only ` +
-      `${sharedNames.join(', ')} with this one, so both could hold the same lock. Give all processes the same servers, and add ` +
+    `Another client with the prefix "${prefix}" is already using the servers ${names.other.toSorted().join(', ')}${note}, and shares only ` +
+      `${names.shared.join(', ')} with this one, so both could hold the same lock. Give all processes the same servers, and add ` +
       'or remove only one per deployment. An Engine in each process is a different server. If the other client belongs to ' +
       'another application, give this one its own prefix. If it has stopped, retry once its longest TTL has passed',
   );

@@ -44,6 +44,8 @@ export interface StoredList extends ServerList {
   readonly readAtMs: number;
   /** Whether its last client had found no earlier list in its way. */
   readonly isAdmitted: boolean;
+  /** Whether that was so at any time under this rank. Its client may then hold locks, even if it has to wait now. */
+  readonly wasAdmitted: boolean;
 }
 
 export interface IdentityReply {
@@ -62,12 +64,16 @@ export interface IdentityReply {
 
 export type IdentifyReply = IdentityReply | { readonly kind: 'paused' };
 
+/** The first word of a list's details. */
+export const ADMISSION_CODES = { never: '0', current: '1', earlier: '2' } as const;
+export type Admission = keyof typeof ADMISSION_CODES;
+
 export interface IdentifyParams {
   readonly name: string;
   readonly graceMs: number;
   /** The list to store. Without one, the request only reads. */
   readonly list: ServerList | undefined;
-  readonly isAdmitted: boolean;
+  readonly admission: Admission;
   readonly rank: number | undefined;
   readonly readAtMs: number;
   readonly leaseMs: number;
@@ -90,7 +96,10 @@ export function identifyRequest(params: IdentifyParams): Request<IdentifyReply> 
     request_name: params.name,
     grace_ms: params.graceMs,
     own_list: params.list?.id ?? NONE,
-    details: [Number(params.isAdmitted), ...(params.list?.servers.map(({ name }) => name) ?? [])].join(','),
+    details: [
+      ADMISSION_CODES[params.admission],
+      ...(params.list?.servers.map(({ name }) => name) ?? []),
+    ].join(','),
     own_rank: params.rank ?? NONE,
     own_read_at_ms: params.readAtMs,
     lease_ms: params.leaseMs,
@@ -119,7 +128,7 @@ function parseIdentity(answer: Answer): IdentifyReply | undefined {
 
 function parseList(entry: string): StoredList {
   const [id = '', details = '', rank, readAtMs] = entry.split(';');
-  const [isAdmitted, ...names] = details.split(',');
+  const [admission, ...names] = details.split(',');
   const [mayBeSilent, ...words] = id.split(',');
   const servers = words.map((word, index) => ({
     name: names[index] ?? '',
@@ -131,6 +140,7 @@ function parseList(entry: string): StoredList {
     servers,
     rank: Number(rank),
     readAtMs: Number(readAtMs),
-    isAdmitted: isAdmitted === '1',
+    isAdmitted: admission === ADMISSION_CODES.current,
+    wasAdmitted: admission === ADMISSION_CODES.current || admission === ADMISSION_CODES.earlier,
   };
 }

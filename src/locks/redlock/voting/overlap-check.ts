@@ -23,6 +23,7 @@ import type { RestartPolicy } from '../message/restart-policy.ts';
 import type { Settings } from '../option.ts';
 import { isSimulation } from '../scheduling/async-context.ts';
 import {
+  type Admission,
   createServerList,
   type IdentifyParams,
   type IdentifyReply,
@@ -36,6 +37,8 @@ import {
   findDuplicates,
   findOverlap,
   findOwnRank,
+  isOvertaken,
+  MAX_STARTING_MS,
   type Survey,
   showsAdmitted,
 } from './overlap.ts';
@@ -61,13 +64,15 @@ const UNPROVEN_INTERVAL_MS = 100;
  * between its locks, while a Redlock that is created for one request and never closed leaves no timer behind.
  */
 const MAX_IDLE_LEASES = 90;
+/** An admitted client keeps its rank through a stall of this length, so that a refused one can't take its place for good. */
+const MAX_STALL_MS = 300_000;
 
 interface Exchange {
   readonly startedAtMs: number;
   readonly leaseMs: number;
   /** The list that it has stored. Those of a refused client only read. */
   storedId: string | undefined;
-  readonly wasAdmitted: boolean;
+  readonly admission: Admission;
   /** How many exchanges have directly led to this one. */
   readonly followUpCount: number;
   readonly requestNames: (string | undefined)[];
@@ -81,13 +86,13 @@ interface Exchange {
 export class OverlapCheck {
   /** Set while this client is refused. */
   conflict: SetupConflict | undefined;
-  /** The instances whose votes don't count. */
-  unproven: readonly number[] = [];
   readonly #context: Collaborators;
   readonly #holdsLocks: () => boolean;
   readonly #names: readonly string[];
   /** The ID of this client's list before it knows any identity. */
   readonly #firstId: string;
+  /** The instances from which that list has yet to be withdrawn. One that connects late receives it late. */
+  readonly #sentFirstList = new Set<number>();
   readonly #createdAtMs: number;
   readonly #waiting = new Set<() => void>();
   #exchange: Exchange | undefined;
@@ -99,6 +104,17 @@ export class OverlapCheck {
   readonly #storedUntilMs = new Map<string, number>();
   /** This client's rank on each server, which it stores again if the server loses it. */
   #ranks: (number | undefined)[] = [];
+  /** The instances whose votes don't count. */
+  #unproven: readonly number[] = [];
+  /** Whether one of them has answered. Only then can another exchange be expected to prove it. */
+  #isRestricted = false;
+  /** Whether this client has been admitted under its current ranks. */
+  #wasAdmitted = false;
+  /** For each instance, until when a stored list shows other clients that this client uses it. */
+  #announcedUntilMs: number[] = [];
+  /** When this client's list reached a quorum again, after a time without a lease. */
+  #visibleSinceMs: number | undefined;
+  #keepsRanksUntilMs = Number.NEGATIVE_INFINITY;
   #leaseMs = 0;
   #usedAtMs = 0;
   #renewsAtMs = Number.NEGATIVE_INFINITY;
@@ -133,7 +149,35 @@ export class OverlapCheck {
 
   /** Whether this client has a lease, and no other list is in its way. */
   get isAdmitted(): boolean {
-    return this.unproven.length === 0 && this.#context.settings.world.monotonicMs() < this.#checkedUntilMs;
+    return !this.#isRestricted && this.#context.settings.world.monotonicMs() < this.#checkedUntilMs;
+  }
+
+  /** Whether a round can count every vote as it arrives. */
+  trustsAllVotes(nowMs: number): boolean {
+    if (this.#exchange === undefined) return true;
+    return this.#unproven.length === 0 && this.#names.every((_, each) => this.#isAnnounced(each, nowMs));
+  }
+
+  /** Whether other clients may have been admitted because this server is a gap in this client's list. */
+  isGap(instance: number): boolean {
+    const nowMs = this.#context.settings.world.monotonicMs();
+    return this.#exchange !== undefined && !this.#isAnnounced(instance, nowMs);
+  }
+
+  /** Starts an exchange, unless one is running. Returns whether its result is still to come. */
+  recheck(): boolean {
+    if (this.#exchange?.isFinished === true) this.#renew();
+    return this.#exchange?.isFinished === false;
+  }
+
+  isUnproven(instance: number): boolean {
+    return this.#unproven.includes(instance);
+  }
+
+  /** Whether a server was silent in the last exchange, and the next one decides whether its votes count. */
+  needsRecheck(instance: number): boolean {
+    if (this.#survey?.replies[instance] !== undefined) return false;
+    return this.isGap(instance) || this.isUnproven(instance);
   }
 
   /** Whether a lock that is handed over without a new round may be accepted. A simulation has no exchanges. */
@@ -162,9 +206,22 @@ export class OverlapCheck {
     this.#timer?.cancel();
   }
 
-  #isActive(): boolean {
+  get #admission(): Admission {
+    if (this.isAdmitted) return 'current';
+    return this.#wasAdmitted ? 'earlier' : 'never';
+  }
+
+  #isAnnounced(instance: number, atMs: number): boolean {
+    return atMs < (this.#announcedUntilMs[instance] ?? Number.NEGATIVE_INFINITY);
+  }
+
+  #listAnnounced(atMs: number): number[] {
+    return [...this.#names.keys()].filter((each) => this.#isAnnounced(each, atMs));
+  }
+
+  #isActive(atMs = this.#context.settings.world.monotonicMs()): boolean {
     if (this.#holdsLocks()) return true;
-    const idleMs = this.#context.settings.world.monotonicMs() - this.#usedAtMs;
+    const idleMs = atMs - this.#usedAtMs;
     return (
       this.conflict === undefined &&
       idleMs < Math.min(this.#usedAtMs - this.#createdAtMs, MAX_IDLE_LEASES * this.#leaseMs)
@@ -186,17 +243,19 @@ export class OverlapCheck {
     const startedAtMs = settings.world.monotonicMs();
     for (const [id, untilMs] of this.#storedUntilMs)
       if (untilMs <= startedAtMs) this.#storedUntilMs.delete(id);
-    if (this.#storedUntilMs.size === 0) this.#ranks = [];
-    // Clients with other servers can have the same names, and must not inherit this client's rank from the first list.
-    const withdrawn =
-      this.#storedUntilMs.delete(this.#firstId) && list?.id !== this.#firstId ? [this.#firstId] : [];
+    if (this.#storedUntilMs.size === 0 && !(this.#wasAdmitted && startedAtMs < this.#keepsRanksUntilMs)) {
+      this.#ranks = [];
+      this.#wasAdmitted = false;
+    }
+    this.#keepsRanksUntilMs = startedAtMs + this.#leaseMs + MAX_STALL_MS;
+    this.#storedUntilMs.delete(this.#firstId);
     if (list !== undefined) this.#storedUntilMs.set(list.id, startedAtMs + this.#leaseMs);
     const exchange: Exchange = {
       ...{
         startedAtMs,
         leaseMs: this.#leaseMs,
         storedId: list?.id,
-        wasAdmitted: this.isAdmitted,
+        admission: this.#admission,
         followUpCount,
         requestNames: [],
       },
@@ -205,7 +264,9 @@ export class OverlapCheck {
     this.#exchange = exchange;
     this.#scheduleRenewal(startedAtMs);
     for (const index of batchers.keys()) {
-      const name = this.#send(index, { list, withdrawn }, (reply) => this.#onReply(exchange, reply, index));
+      const name = this.#send(index, { list, withdrawn: [] }, (reply) =>
+        this.#onReply(exchange, reply, index),
+      );
       exchange.requestNames.push(name);
       if (name !== undefined) exchange.awaited.add(index);
     }
@@ -221,13 +282,17 @@ export class OverlapCheck {
     const batcher = batchers[index]!;
     if (batcher.health.isStalled || batcher.health.isReconnecting || batcher.instance.isClosed?.() === true)
       return undefined;
+    // Clients with other servers can have the same names, and must not inherit this client's rank from the first list.
+    const withdrawn = [...change.withdrawn];
+    if (change.list?.id === this.#firstId) this.#sentFirstList.add(index);
+    else if (this.#sentFirstList.delete(index)) withdrawn.push(this.#firstId);
     const name = `${values.clientId}.${++this.#requestCount}`;
     const last = this.#survey?.replies[index];
     const readAtMs =
       last?.kind === 'identified' ? Math.max(0, last.serverTimeMs - (this.#survey?.tookMs ?? 0)) : 0;
-    const terms = { graceMs: restartPolicy.graceMs, leaseMs: this.#leaseMs, isAdmitted: this.isAdmitted };
+    const terms = { graceMs: restartPolicy.graceMs, leaseMs: this.#leaseMs, admission: this.#admission };
     batcher.send(
-      identifyRequest({ ...change, ...terms, name, readAtMs, rank: this.#ranks[index] }),
+      identifyRequest({ ...change, ...terms, withdrawn, name, readAtMs, rank: this.#ranks[index] }),
       listener,
     );
     return name;
@@ -240,7 +305,10 @@ export class OverlapCheck {
     this.#timer?.cancel();
     this.#timer = settings.world.setTimer(() => {
       this.#timer = undefined;
-      if (this.#isActive() && batchers.some(({ instance }) => instance.isClosed?.() !== true)) this.#renew();
+      // The timer is late after a stall, which doesn't count as idle time.
+      const isActive = this.#isActive(nowMs + intervalMs);
+      if (isActive && batchers.some(({ instance }) => instance.isClosed?.() !== true)) this.#renew();
+      else this.#keepsRanksUntilMs = Number.NEGATIVE_INFINITY;
     }, intervalMs);
   }
 
@@ -272,11 +340,14 @@ export class OverlapCheck {
     this.#survey = { names: this.#names, replies, tookMs, list, earlierIds: [...this.#storedUntilMs.keys()] };
     this.#compare(this.#survey, exchange);
     if (this.conflict !== undefined) this.#withdraw(exchange);
-    if (exchange.storedId !== undefined && isQuorum(this.#context.quorum, replies.filter(Boolean).length))
+    if (exchange.storedId !== undefined && isQuorum(this.#context.quorum, replies.filter(Boolean).length)) {
       this.#checkedUntilMs = startedAtMs + leaseMs - leaseMs / RENEWALS_PER_LEASE;
-    else this.#checkedUntilMs = this.#renewsAtMs = Number.NEGATIVE_INFINITY;
-    if (this.unproven.length > 0)
-      this.#renewsAtMs = Math.min(this.#renewsAtMs, startedAtMs + UNPROVEN_INTERVAL_MS);
+      this.#admit(this.#survey, exchange);
+    } else {
+      this.#checkedUntilMs = this.#renewsAtMs = Number.NEGATIVE_INFINITY;
+      this.#visibleSinceMs = undefined;
+    }
+    if (this.#isRestricted) this.#renewsAtMs = Math.min(this.#renewsAtMs, startedAtMs + UNPROVEN_INTERVAL_MS);
     if (this.conflict === undefined && this.#needsFollowUp(exchange, list)) {
       this.#startExchange(list, exchange.followUpCount + 1);
       // Another list that is just being stored may have reached all its servers by the next replies.
@@ -285,29 +356,59 @@ export class OverlapCheck {
     for (const callback of [...this.#waiting]) callback();
   }
 
+  /** Holds back the servers that this client has gained, or all after a time without a lease, while a later list may hold locks. */
+  #admit(survey: Survey, { storedId, startedAtMs, leaseMs, tookMs }: Exchange): void {
+    const nowMs = startedAtMs + tookMs;
+    const announced = this.#listAnnounced(nowMs);
+    const isFirst = storedId === this.#firstId && !this.#wasAdmitted;
+    this.#visibleSinceMs ??= nowMs;
+    const wasHidden = announced.length === 0 && !isFirst && nowMs - this.#visibleSinceMs < MAX_STARTING_MS;
+    // Other clients may have stopped waiting for a first list, so only the next exchange can show them.
+    const isOutdated = isFirst && tookMs > MAX_STARTING_MS / 2;
+    const mustWait = isOutdated || isOvertaken(survey, wasHidden);
+    const all = [...survey.replies.keys()];
+    if (!this.#isRestricted && !isOutdated) this.#wasAdmitted = true;
+    if (mustWait)
+      this.#restrict(
+        survey,
+        all.filter((each) => this.#unproven.includes(each) || !announced.includes(each)),
+      );
+    const instances = all.filter((each) => survey.replies[each] && !this.#unproven.includes(each));
+    for (const each of instances) this.#announcedUntilMs[each] = startedAtMs + leaseMs;
+    if (instances.length > 0) this.#visibleSinceMs = undefined;
+  }
+
+  #restrict({ replies }: Survey, unproven: readonly number[]): void {
+    this.#unproven = unproven;
+    this.#isRestricted = unproven.some((instance) => replies[instance] !== undefined);
+  }
+
   /** Whether the servers have yet to learn this client's identities, or that it is admitted, or have yet to show another list that is starting. */
-  #needsFollowUp({ storedId, wasAdmitted, followUpCount, replies }: Exchange, list: ServerList): boolean {
+  #needsFollowUp({ storedId, admission, followUpCount, replies }: Exchange, list: ServerList): boolean {
     if (followUpCount >= MAX_FOLLOW_UPS) return false;
-    if (storedId === undefined || this.unproven.length === replies.length) return true;
+    if (storedId === undefined || this.#unproven.length === replies.length) return true;
     if (replies.every((each) => each?.kind !== 'identified' || showsAdmitted(each, list))) return false;
-    return storedId !== list.id || (this.isAdmitted && !wasAdmitted);
+    return storedId !== list.id || (this.isAdmitted && admission !== 'current');
   }
 
   #compare(survey: Survey, { requestNames, startedAtMs }: Exchange): void {
     const { settings, safeguards } = this.#context;
-    const overlap = findOverlap(survey);
+    const overlap = findOverlap(survey, this.#listAnnounced(startedAtMs).length > 0);
     const duplicates = findDuplicates(survey, requestNames);
     for (const [index, reply] of survey.replies.entries())
       if (reply?.kind === 'identified') this.#noteReply(survey, reply, index);
-    this.unproven = overlap.kind === 'unproven' ? overlap.instances : [];
+    this.#restrict(survey, overlap.kind === 'unproven' ? overlap.instances : []);
     if (duplicates !== undefined) this.conflict = createDuplicateConflict(this.#nameAll(duplicates));
     else if (overlap.kind === 'missing') {
-      const otherNames = overlap.other.servers.map(({ name }) => decodeURIComponent(name));
-      this.conflict = createOtherServersConflict(settings.prefix, otherNames, this.#nameAll(overlap.shared));
+      this.conflict = createOtherServersConflict(settings.prefix, {
+        own: this.#nameAll([...this.#names.keys()]),
+        other: overlap.other.servers.map(({ name }) => decodeURIComponent(name)),
+        shared: this.#nameAll(overlap.shared),
+      });
       this.#evidence = { instances: overlap.shared, untilMs: startedAtMs + safeguards.protectedTtlMs };
     } else if (
       startedAtMs >= this.#evidence.untilMs ||
-      (overlap.kind === 'certain' && this.#evidence.instances.some((index) => survey.replies[index]))
+      (!this.#isRestricted && this.#evidence.instances.some((index) => survey.replies[index]))
     )
       this.conflict = undefined;
   }
@@ -325,10 +426,12 @@ export class OverlapCheck {
     warnOfOtherServers(settings.prefix, `uses ${count} servers, and shares only ${shared} with this one`);
   }
 
-  /** Removes this client's list, so that it can't get a later client refused. */
+  /** Removes this client's list, so that it can't get a later client refused. One that may have won locks is left to expire. */
   #withdraw(exchange: Exchange): void {
-    const withdrawn = [...this.#storedUntilMs.keys()];
+    const withdrawn = this.#wasAdmitted ? [] : [...this.#storedUntilMs.keys()];
     this.#storedUntilMs.clear();
+    this.#wasAdmitted = false;
+    this.#announcedUntilMs = [];
     exchange.storedId = undefined;
     if (withdrawn.length === 0) return;
     for (const index of this.#context.batchers.keys())

@@ -4,6 +4,10 @@
  *
  * A server that has lost its data has a new identity, and so looks like another server. Until the other client has read it
  * again, it is therefore *unproven*: it can't get this client refused, but its votes don't count either.
+ *
+ * A *gap* is a server that hasn't answered a list's client. It wins that client no lock, so it is assumed to be shared, and lists
+ * of the same servers overlap whatever their gaps. A client that fills a gap, or returns after its lease has expired, keeps its
+ * rank, but must wait for the later lists that were admitted meanwhile.
  */
 
 import type {
@@ -13,6 +17,9 @@ import type {
   ServerList,
   StoredList,
 } from '../script/identify.ts';
+
+/** A client's first list has only gaps, but can be admitted at once. Other clients wait this long for its identities. */
+export const MAX_STARTING_MS = 1_000;
 
 /** The replies to one exchange of lists. */
 export interface Survey {
@@ -33,14 +40,17 @@ export type Overlap =
   | { readonly kind: 'unproven'; readonly instances: readonly number[] }
   | { readonly kind: 'missing'; readonly other: ServerList; readonly shared: readonly number[] };
 
-export function findOverlap(survey: Survey): Overlap {
-  const overlaps = listEarlierLists(survey).map(([other, reply]): Overlap => {
-    const overlap = compareList(survey, other, reply);
+/**
+ * Compares this client's list with those that came before it.
+ * @param isRunning whether this client was admitted under its current lease, so that any client that is starting will see it
+ */
+export function findOverlap(survey: Survey, isRunning: boolean): Overlap {
+  const overlaps = listRivals(survey).map(({ other, source, isEarlier }): Overlap => {
+    if (!isEarlier) return { kind: 'certain' };
+    const overlap = compareList(survey, other, source);
     // Two lists that start at once can each seem to be the later one, until both have reached all their servers.
     const mustWait =
-      overlap.kind === 'missing'
-        ? !other.isAdmitted
-        : overlap.kind === 'unproven' && !showsAdmitted(reply, other);
+      overlap.kind === 'missing' ? !other.wasAdmitted : !isRunning && isStarting(survey, other, source);
     return mustWait ? { kind: 'unproven', instances: [...survey.replies.keys()] } : overlap;
   });
   const missing = overlaps.find(({ kind }) => kind === 'missing');
@@ -49,6 +59,32 @@ export function findOverlap(survey: Survey): Overlap {
     missing ??
     (instances.length > 0 ? { kind: 'unproven', instances: [...new Set(instances)] } : { kind: 'certain' })
   );
+}
+
+/**
+ * Whether the client of a later, conflicting list may hold locks, because it didn't see this client's list.
+ * @param wasHidden whether this client's list has only just become visible, so that a client that is starting may have missed it
+ */
+export function isOvertaken(survey: Survey, wasHidden: boolean): boolean {
+  return listRivals(survey).some(({ other, source, isEarlier }) => {
+    if (isEarlier) return false;
+    if (compareList(survey, other, source).kind === 'missing') return other.wasAdmitted || wasHidden;
+    return wasHidden && isStarting(survey, other, source);
+  });
+}
+
+/** Whether a client is about to replace its first list, whose names don't show that it has this client's servers. */
+function isStarting({ list, names }: Survey, other: StoredList, source: IdentityReply): boolean {
+  const sharedCount = other.servers.filter(({ name }) => names.includes(name)).length;
+  return (
+    countGaps(other) === other.servers.length &&
+    source.serverTimeMs - other.rank < MAX_STARTING_MS &&
+    sharedCount <= list.mayBeSilent + other.mayBeSilent
+  );
+}
+
+function countGaps({ servers }: ServerList): number {
+  return servers.filter(({ identity }) => identity === undefined).length;
 }
 
 /** Returns this client's rank on a server, or Infinity if its list isn't stored there. */
@@ -61,8 +97,15 @@ export function findOwnRank({ list, earlierIds }: Survey, { lists }: IdentityRep
 /** Whether a client with these servers, and no larger a quorum, is already admitted. Any list in their way then has to yield. */
 export function showsAdmitted(reply: IdentifyReply | undefined, list: ServerList): boolean {
   if (reply?.kind !== 'identified') return false;
+  // A list was admitted without the servers in its gaps.
+  const coversIdentities = ({ servers }: ServerList) =>
+    list.servers.every(({ identity }) => !identity || servers.some((each) => each.identity === identity));
   return reply.lists.some(
-    (each) => each.isAdmitted && each.mayBeSilent >= list.mayBeSilent && hasSameServers(list, each),
+    (each) =>
+      each.isAdmitted &&
+      each.mayBeSilent >= list.mayBeSilent &&
+      hasSameServers(list, each) &&
+      coversIdentities(each),
   );
 }
 
@@ -94,23 +137,32 @@ export function findDuplicates(
   return undefined;
 }
 
+interface Rival {
+  readonly other: StoredList;
+  /** A reply that contains the list. */
+  readonly source: IdentityReply;
+  readonly isEarlier: boolean;
+}
+
 /**
- * Returns the lists that came before this client's, each with a reply that contains it. Two lists can reach their servers in
- * different orders, so the server with the smallest identity decides. The list that was later there always sees the other.
+ * Returns the other lists that can win a lock. Two lists can reach their servers in different orders, so the server with the
+ * smallest identity decides which is earlier. The list that was later there always sees the other.
  */
-function listEarlierLists(survey: Survey): readonly (readonly [StoredList, IdentityReply])[] {
+function listRivals(survey: Survey): readonly Rival[] {
   const replies = survey.replies.filter((reply) => reply?.kind === 'identified');
   const seenIds = new Set([survey.list.id, ...survey.earlierIds]);
-  const earlier: (readonly [StoredList, IdentityReply])[] = [];
-  for (const reply of replies.toSorted((a, b) => (a.identity < b.identity ? -1 : 1))) {
-    const ownRank = findOwnRank(survey, reply);
-    for (const other of reply.lists) {
+  const rivals: Rival[] = [];
+  for (const source of replies.toSorted((a, b) => (a.identity < b.identity ? -1 : 1))) {
+    const ownRank = findOwnRank(survey, source);
+    for (const other of source.lists) {
       const isEarlier = other.rank < ownRank || (other.rank === ownRank && other.id < survey.list.id);
-      if (isEarlier && !seenIds.has(other.id)) earlier.push([other, reply]);
+      const gapCount = countGaps(other);
+      const canWin = gapCount <= other.mayBeSilent || gapCount === other.servers.length;
+      if (canWin && !seenIds.has(other.id)) rivals.push({ other, source, isEarlier });
       seenIds.add(other.id);
     }
   }
-  return earlier;
+  return rivals;
 }
 
 /** @param source a reply that contains the other list */
@@ -132,10 +184,16 @@ export function compareList(survey: Survey, other: StoredList, source: IdentityR
     else (mayHaveChanged ? unidentified : unlisted).push(instance);
   }
   const neededCount = survey.list.mayBeSilent + other.mayBeSilent + 1;
-  if (shared.length >= neededCount) return { kind: 'certain' };
   // Each server that hasn't answered the other client may be any of this client's.
-  const gapCount = other.servers.filter(({ identity }) => identity === undefined).length;
+  const gapCount = other.servers.filter(
+    ({ identity, name }) => identity === undefined && !shared.some((each) => survey.names[each] === name),
+  ).length;
   const possibleCount = shared.length + unidentified.length + Math.min(unlisted.length, gapCount);
+  if (shared.length >= neededCount) return { kind: 'certain' };
   if (Math.min(possibleCount, other.servers.length) < neededCount) return { kind: 'missing', other, shared };
-  return { kind: 'unproven', instances: gapCount > 0 ? [...unidentified, ...unlisted] : unidentified };
+  if (shared.length + gapCount >= neededCount) return { kind: 'certain' };
+  // This client's own gaps win it no lock either, for as long as their votes don't count.
+  const silent = unidentified.filter((instance) => survey.replies[instance] === undefined);
+  const isEnough = shared.length + gapCount + silent.length >= neededCount;
+  return { kind: 'unproven', instances: isEnough ? silent : unidentified };
 }

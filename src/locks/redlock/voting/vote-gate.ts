@@ -3,6 +3,7 @@
  * gate. It can delay a vote or turn it against the lock, but never creates a grant.
  *
  * - Replies wait for the comparison of server lists (overlap-check.ts), and then count as far as its result allows.
+ * - So do the replies to a round in which a server votes that was missing from the last comparison.
  * - Grants wait briefly for a server that other clients use alone. If such a client holds the lock, they count as refusals.
  */
 
@@ -50,6 +51,9 @@ export class VoteGate implements TimedOperation {
   readonly #unsent = new Set<number>();
   readonly #answered = new Set<number>();
   #stopWaitingForCheck: (() => void) | undefined;
+  /** A round waits for at most one exchange. */
+  #mayRecheck: boolean;
+  #hasRechecked = false;
   #awaitsSharedServers: boolean;
   #singleServerHolder: Held | undefined;
 
@@ -58,6 +62,7 @@ export class VoteGate implements TimedOperation {
     this.#context = context;
     this.#round = round;
     this.#awaitsSharedServers = round.request.isAcquisition;
+    this.#mayRecheck = check === undefined && round.request.isAcquisition;
     this.#stopWaitingForCheck = check?.onFinished(() => this.#onChecked());
   }
 
@@ -81,6 +86,7 @@ export class VoteGate implements TimedOperation {
         `locks the same names on ${batchers[instance]!.instance.name} alone`,
       );
     }
+    if (reply.kind === 'granted') this.#recheckIfNeeded(instance);
     this.#heldBack.push([reply, instance]);
     this.#advance();
   }
@@ -94,8 +100,17 @@ export class VoteGate implements TimedOperation {
   /** Called once the round is decided, so that its late grants are released without delay. */
   open(): void {
     this.#awaitsSharedServers = false;
+    this.#mayRecheck = false;
     this.#unsent.clear();
     this.#onChecked();
+  }
+
+  #recheckIfNeeded(instance: number): void {
+    const check = this.#context.overlapCheck;
+    if (!this.#mayRecheck || check?.needsRecheck(instance) !== true) return;
+    this.#mayRecheck = false;
+    this.#hasRechecked = true;
+    if (check.recheck()) this.#stopWaitingForCheck = check.onFinished(() => this.#onChecked());
   }
 
   #onChecked(): void {
@@ -136,11 +151,12 @@ export class VoteGate implements TimedOperation {
   }
 
   #findRefusal(reply: Reply, instance: number): Reply | undefined {
-    const { conflict, unproven } = this.#context.overlapCheck ?? {};
-    if (conflict !== undefined) return { kind: 'down', cause: conflict };
+    const check = this.#context.overlapCheck;
+    if (check?.conflict !== undefined) return { kind: 'down', cause: check.conflict };
     if (reply.kind !== 'granted' && reply.kind !== 'extended') return undefined;
     if (this.#singleServerHolder !== undefined) return this.#singleServerHolder;
-    return unproven?.includes(instance) ? { kind: 'down', cause: new Error(UNPROVEN_MESSAGE) } : undefined;
+    const isUnproven = check?.isUnproven(instance) || (this.#hasRechecked && check?.isGap(instance));
+    return isUnproven ? { kind: 'down', cause: new Error(UNPROVEN_MESSAGE) } : undefined;
   }
 
   #startTimer(): void {

@@ -214,6 +214,25 @@ describe("a quorum that needn't overlap an earlier one", () => {
     },
   );
 
+  it('is told that equal names stand for different servers', async () => {
+    const { clock, nodes, prefix, use, warmUp } = fixture();
+    await warmUp();
+    const [first, second] = [
+      [0, 1, 2],
+      [0, 3, 4],
+    ].map(
+      (indexes) =>
+        new Redlock(
+          indexes.map((each, at) => ({ ...nodes[each]!.instance, name: `instance-${at + 1}` })),
+          { clock, prefix },
+        ),
+    );
+    await use([first!], 1);
+    await expect(clock.advanceUntil(second!.acquire('order'))).rejects.toThrow(
+      'instance-3 (the same names as here, but not the same servers), and shares only instance-1 with',
+    );
+  });
+
   it('loses its lock if their only shared server was down at first', async () => {
     const { clock, nodes, start, use, warmUp } = fixture();
     await warmUp();

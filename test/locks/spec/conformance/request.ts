@@ -282,7 +282,7 @@ export const REQUESTS = {
       name: value,
       graceMs: draw.pick([10_102, 60_602]),
       list: draw.pick([...SERVER_LISTS, undefined]),
-      isAdmitted: draw.chance(0.5),
+      admission: draw.pick(['never', 'current', 'earlier'] as const),
       rank: draw.pick([undefined, undefined, nowMs - 5_000, nowMs + 5]),
       readAtMs: draw.pick([0, nowMs - 3_000, nowMs]),
       leaseMs: draw.pick([1_000, 10_000, 3_600_000]),
