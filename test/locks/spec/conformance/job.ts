@@ -35,7 +35,7 @@ function encodeJob({ name, schedule, job }: Resource): readonly Entry[] {
   ];
 }
 
-export function drawJobRequest(draw: Draw): DrawnRequest {
+export function drawJobRequest(draw: Draw, isPlain: boolean): DrawnRequest {
   const at = draw.indexes(1)[0]!;
   const { nowMs, resources } = draw.state;
   const { name, schedule, job } = resources[at]!;
@@ -102,7 +102,10 @@ export function drawJobRequest(draw: Draw): DrawnRequest {
       );
     }
     default:
-      return create(scheduleRequest({ ...keys, lock: `lock:{${name}}` }, 'forget', {}), spec.forget);
+      return create(
+        scheduleRequest({ ...keys, lock: isPlain ? name : `lock:{${name}}` }, 'forget', {}),
+        spec.forget,
+      );
   }
 }
 
