@@ -9,7 +9,7 @@
  */
 
 import type { Timer } from '../../../base/world.ts';
-import { isQuorum, type Quorum } from '../core/quorum.ts';
+import { blocksQuorum, isQuorum, type Quorum } from '../core/quorum.ts';
 import {
   createDuplicateConflict,
   createOtherServersConflict,
@@ -81,6 +81,8 @@ interface Exchange {
   /** How long the latest reply took. */
   tookMs: number;
   isFinished: boolean;
+  /** Whether so many servers were stalled that it has left them out, although it can't succeed without them. */
+  readonly isUnsent: boolean;
 }
 
 export class OverlapCheck {
@@ -137,12 +139,12 @@ export class OverlapCheck {
     this.#usedAtMs = nowMs;
     // A holder must confirm a longer lock within this time, so its process is still there to renew the lease.
     const leaseMs = Math.min(Math.max(ttlMs, MIN_LEASE_MS), safeguards.protectedTtlMs);
-    const isDue = nowMs >= this.#renewsAtMs || leaseMs > this.#leaseMs;
+    const isDue = nowMs >= this.#renewsAtMs || leaseMs > this.#leaseMs || this.#exchange?.isUnsent === true;
     if (!isDue && nowMs < this.#checkedUntilMs) return false;
     // An exchange would change the schedules that replay codes refer to.
     if (isSimulation(settings.world) && safeguards.comparesServersInSimulations !== true) return false;
     this.#leaseMs = Math.max(this.#leaseMs, leaseMs);
-    if (isDue) this.#renew();
+    if (isDue) this.#renew(true);
     else this.#finishIfAnswered();
     return !this.isAdmitted && this.#exchange?.isFinished === false;
   }
@@ -228,17 +230,19 @@ export class OverlapCheck {
     );
   }
 
-  #renew(): void {
+  #renew(isForRound = false): void {
     const previous = this.#exchange;
     if (previous?.replies.some(Boolean)) this.stopWaiting();
     if (this.#exchange === previous)
       this.#startExchange(
         this.conflict === undefined ? (this.#survey?.list ?? this.#createList([])) : undefined,
+        0,
+        isForRound,
       );
   }
 
-  #startExchange(list: ServerList | undefined, followUpCount = 0): void {
-    const { batchers, settings } = this.#context;
+  #startExchange(list: ServerList | undefined, followUpCount = 0, isForRound = false): void {
+    const { batchers, settings, quorum } = this.#context;
     if (this.#isClosed) return;
     const startedAtMs = settings.world.monotonicMs();
     for (const [id, untilMs] of this.#storedUntilMs)
@@ -250,6 +254,8 @@ export class OverlapCheck {
     this.#keepsRanksUntilMs = startedAtMs + this.#leaseMs + MAX_STALL_MS;
     this.#storedUntilMs.delete(this.#firstId);
     if (list !== undefined) this.#storedUntilMs.set(list.id, startedAtMs + this.#leaseMs);
+    // After a blocked event loop, all servers can look stalled. A round asks them anyway, and must not go unchecked.
+    const needsStalled = blocksQuorum(quorum, batchers.filter(({ health }) => health.isStalled).length);
     const exchange: Exchange = {
       ...{
         startedAtMs,
@@ -260,13 +266,14 @@ export class OverlapCheck {
         requestNames: [],
       },
       ...{ replies: batchers.map(() => undefined), awaited: new Set(), tookMs: 0, isFinished: false },
+      isUnsent: needsStalled && !isForRound,
     };
     this.#exchange = exchange;
     this.#scheduleRenewal(startedAtMs);
     for (const index of batchers.keys()) {
-      const name = this.#send(index, { list, withdrawn: [] }, (reply) =>
-        this.#onReply(exchange, reply, index),
-      );
+      const change = { list, withdrawn: [] };
+      const onReply = (reply: IdentifyReply | Failure) => this.#onReply(exchange, reply, index);
+      const name = this.#send(index, change, onReply, needsStalled && isForRound);
       exchange.requestNames.push(name);
       if (name !== undefined) exchange.awaited.add(index);
     }
@@ -277,10 +284,12 @@ export class OverlapCheck {
     index: number,
     change: Pick<IdentifyParams, 'list' | 'withdrawn'>,
     listener: ReplyListener<IdentifyReply>,
+    evenIfStalled = false,
   ): string | undefined {
     const { batchers, values, restartPolicy } = this.#context;
     const batcher = batchers[index]!;
-    if (batcher.health.isStalled || batcher.health.isReconnecting || batcher.instance.isClosed?.() === true)
+    const { isStalled, isReconnecting } = batcher.health;
+    if ((isStalled && !evenIfStalled) || isReconnecting || batcher.instance.isClosed?.() === true)
       return undefined;
     // Clients with other servers can have the same names, and must not inherit this client's rank from the first list.
     const withdrawn = [...change.withdrawn];
