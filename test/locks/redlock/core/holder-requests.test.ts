@@ -11,7 +11,7 @@ import type { LeaseRequest } from '../../../../src/locks/redlock/message/request
 import { acquireRequest } from '../../../../src/locks/redlock/script/acquire.ts';
 import { releaseRequest } from '../../../../src/locks/redlock/script/release.ts';
 
-const SERVER = { mayEvict: false, restartRecordKeyFor: () => 'lock:record' };
+const SERVER = { restartRecordKeyFor: () => 'lock:record' };
 const contested = (why: string) => ({ kind: 'contested', graceEnd: '900', why }) as const;
 const down = (message: string) => ({ kind: 'down', cause: new Error(message) }) as const;
 
