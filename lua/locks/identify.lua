@@ -5,11 +5,12 @@
 --   request_name     is unique, and the first one becomes the server's identity
 --   grace_ms         the client's grace period
 --   own_list         the ID of the caller's list, or `-` to store nothing
---   details          what else the caller tells other clients about that list
+--   details          what else the caller tells other clients about that list. It begins with 0 if the caller has never been
+--                    admitted, and otherwise with 1 or 2. Clients share an entry, so one that never was can't erase that another was
 --   own_rank         the list's rank in the caller's last reply, or `-`. A list keeps its lowest rank, and a new one ranks last
 --   own_read_at_ms   the earliest time at which the caller can have read the list's identities
 --   lease_ms         how long the list is kept, unless another caller has asked for longer
---   withdrawn        the lists to remove, separated by `|`
+--   withdrawn        the lists to remove, separated by `|`. One that has identities and has been admitted is left to expire
 -- Returns     `paused` during an announced move to this server, or `identified` with these fields. An empty one is `-`:
 --   identity=, now_ms=, process=   the last is the ID of the server process
 --   age_ms=             for how long the server has had this identity for certain
@@ -37,10 +38,13 @@ identified_at_ms = identified_process == process and tonumber(identified_at_ms) 
 
 local kept, rank, read_at_ms, ends_at_ms, last_rank = {}, tonumber(own_rank), tonumber(own_read_at_ms), now + lease_ms, 0
 for entry in string.gmatch(lists or '', '[^|]+') do
-  local list, its_rank, its_read_at_ms, its_end_ms = string.match(entry, '^([^;]+);[^;]*;(%d+);(%d+);(%d+)$')
-  if list and tonumber(its_end_ms) > now and not string.find('|' .. withdrawn .. '|', '|' .. list .. '|', 1, true) then
+  local list, admission, its_rank, its_read_at_ms, its_end_ms = string.match(entry, '^([^;]+);(%d)[^;]*;(%d+);(%d+);(%d+)$')
+  local may_hold_locks = list and admission ~= '0' and string.find(list, ',[^?]')
+  local is_withdrawn = list and not may_hold_locks and string.find('|' .. withdrawn .. '|', '|' .. list .. '|', 1, true)
+  if list and tonumber(its_end_ms) > now and not is_withdrawn then
     last_rank = math.max(last_rank, tonumber(its_rank))
     if list == own_list then
+      details = may_hold_locks and string.gsub(details, '^0', '2') or details
       rank = math.min(rank or math.huge, tonumber(its_rank))
       read_at_ms, ends_at_ms = math.max(read_at_ms, tonumber(its_read_at_ms)), math.max(ends_at_ms, tonumber(its_end_ms))
     else

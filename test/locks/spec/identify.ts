@@ -17,7 +17,7 @@ export function identify({ record, nowMs, host }: Server, params: IdentifyParams
   const [storedAtMs, storedProcess] = identified.split(' ');
   const identifiedAtMs = storedProcess === process ? Number(storedAtMs) : nowMs;
   const live = parseLeases(record.lists).filter(
-    ({ id, endsAtMs }) => endsAtMs > nowMs && !params.withdrawn.includes(id),
+    (lease) => lease.endsAtMs > nowMs && (mayHoldLocks(lease) || !params.withdrawn.includes(lease.id)),
   );
   const lists = renewLease(live, params, nowMs)
     .map((lease) => Object.values(lease).join(';'))
@@ -38,6 +38,15 @@ export function identify({ record, nowMs, host }: Server, params: IdentifyParams
   });
 }
 
+/** Whether a client of this list has been admitted. A first list, which has no identities, is always replaced by another. */
+function mayHoldLocks({ id, details }: Lease): boolean {
+  const hasIdentity = id
+    .split(',')
+    .slice(1)
+    .some((word) => !word.startsWith('?'));
+  return hasIdentity && !details.startsWith(ADMISSION_CODES.never);
+}
+
 /** A lease is never shortened, and its rank never rises. A new list ranks behind all others. */
 function renewLease(
   leases: Lease[],
@@ -46,12 +55,13 @@ function renewLease(
 ): Lease[] {
   if (list === undefined) return leases;
   const stored = leases.find(({ id }) => id === list.id);
+  const kept = admission === 'never' && stored !== undefined && mayHoldLocks(stored) ? 'earlier' : admission;
   const ranks = [rank, stored?.rank].filter((each) => each !== undefined);
   return [
     ...leases.filter((lease) => lease !== stored),
     {
       id: list.id,
-      details: [ADMISSION_CODES[admission], ...list.servers.map(({ name }) => name)].join(','),
+      details: [ADMISSION_CODES[kept], ...list.servers.map(({ name }) => name)].join(','),
       rank: ranks.length > 0 ? Math.min(...ranks) : Math.max(nowMs, ...leases.map((each) => each.rank + 1)),
       readAtMs: Math.max(readAtMs, stored?.readAtMs ?? 0),
       endsAtMs: Math.max(nowMs + leaseMs, stored?.endsAtMs ?? 0),

@@ -38,9 +38,11 @@ import {
   findOverlap,
   findOwnRank,
   isOvertaken,
+  type LaterList,
   MAX_STARTING_MS,
   type Survey,
   showsAdmitted,
+  updateLaterLists,
 } from './overlap.ts';
 import type { Safeguards } from './safeguards.ts';
 
@@ -102,6 +104,8 @@ export class OverlapCheck {
   #survey: Survey | undefined;
   /** The servers that have shown the last conflict. Unless they disprove it, it lasts for as long as the other lease can. */
   #evidence = { instances: [] as readonly number[], untilMs: Number.NEGATIVE_INFINITY };
+  /** A later list only stops counting when the servers that have shown it answer without it, or when it must have expired. */
+  #laterLists: readonly LaterList[] = [];
   /** When each ID under which this client has stored its list expires. All times are on the monotonic clock. */
   readonly #storedUntilMs = new Map<string, number>();
   /** This client's rank on each server, which it stores again if the server loses it. */
@@ -176,9 +180,10 @@ export class OverlapCheck {
     return this.#unproven.includes(instance);
   }
 
-  /** Whether a server was silent in the last exchange, and the next one decides whether its votes count. */
+  /** Whether the last exchange has left it to the next one to decide whether a server's votes count. */
   needsRecheck(instance: number): boolean {
-    if (this.#survey?.replies[instance] !== undefined) return false;
+    const isRefused = this.conflict !== undefined || this.isUnproven(instance);
+    if (isRefused && this.#survey?.replies[instance] !== undefined) return false;
     return this.isGap(instance) || this.isUnproven(instance);
   }
 
@@ -374,7 +379,8 @@ export class OverlapCheck {
     const wasHidden = announced.length === 0 && !isFirst && nowMs - this.#visibleSinceMs < MAX_STARTING_MS;
     // Other clients may have stopped waiting for a first list, so only the next exchange can show them.
     const isOutdated = isFirst && tookMs > MAX_STARTING_MS / 2;
-    const mustWait = isOutdated || isOvertaken(survey, wasHidden);
+    const mustWait =
+      isOutdated || this.#laterLists.some((each) => isOvertaken(survey, each, wasHidden, nowMs));
     const all = [...survey.replies.keys()];
     if (!this.#isRestricted && !isOutdated) this.#wasAdmitted = true;
     if (mustWait)
@@ -400,8 +406,12 @@ export class OverlapCheck {
     return storedId !== list.id || (this.isAdmitted && admission !== 'current');
   }
 
-  #compare(survey: Survey, { requestNames, startedAtMs }: Exchange): void {
+  #compare(survey: Survey, { requestNames, startedAtMs, tookMs }: Exchange): void {
     const { settings, safeguards } = this.#context;
+    const unexpired = this.#laterLists.filter(
+      ({ seenAtMs }) => startedAtMs < seenAtMs + safeguards.protectedTtlMs,
+    );
+    this.#laterLists = updateLaterLists(survey, unexpired, startedAtMs + tookMs);
     const overlap = findOverlap(survey, this.#listAnnounced(startedAtMs).length > 0);
     const duplicates = findDuplicates(survey, requestNames);
     for (const [index, reply] of survey.replies.entries())

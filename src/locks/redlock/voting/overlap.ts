@@ -61,16 +61,37 @@ export function findOverlap(survey: Survey, isRunning: boolean): Overlap {
   );
 }
 
+/** A list that ranks behind this client's, as one server has last shown it. */
+export interface LaterList {
+  readonly other: StoredList;
+  readonly source: IdentityReply;
+  readonly instance: number;
+  /** On the monotonic clock. */
+  readonly seenAtMs: number;
+}
+
+/** Returns the later lists in a survey, and those from `previous` whose server is silent now. */
+export function updateLaterLists(survey: Survey, previous: readonly LaterList[], nowMs: number): LaterList[] {
+  const ids = new Set(listRivals(survey).flatMap(({ other, isEarlier }) => (isEarlier ? [] : other.id)));
+  const shown = survey.replies.flatMap((source, instance) =>
+    source?.kind === 'identified'
+      ? source.lists
+          .filter(({ id }) => ids.has(id))
+          .map((other) => ({ other, source, instance, seenAtMs: nowMs }))
+      : [],
+  );
+  return [...shown, ...previous.filter(({ instance }) => survey.replies[instance] === undefined)];
+}
+
 /**
  * Whether the client of a later, conflicting list may hold locks, because it didn't see this client's list.
  * @param wasHidden whether this client's list has only just become visible, so that a client that is starting may have missed it
  */
-export function isOvertaken(survey: Survey, wasHidden: boolean): boolean {
-  return listRivals(survey).some(({ other, source, isEarlier }) => {
-    if (isEarlier) return false;
-    if (compareList(survey, other, source).kind === 'missing') return other.wasAdmitted || wasHidden;
-    return wasHidden && isStarting(survey, other, source);
-  });
+export function isOvertaken(survey: Survey, later: LaterList, wasHidden: boolean, nowMs: number): boolean {
+  const { other, seenAtMs } = later;
+  const source = { ...later.source, serverTimeMs: later.source.serverTimeMs + nowMs - seenAtMs };
+  if (compareList(survey, other, source).kind === 'missing') return other.wasAdmitted || wasHidden;
+  return wasHidden && isStarting(survey, other, source);
 }
 
 /** Whether a client is about to replace its first list, whose names don't show that it has this client's servers. */

@@ -7,6 +7,7 @@
  * - Grants wait briefly for a server that other clients use alone. If such a client holds the lock, they count as refusals.
  */
 
+import { isQuorum } from '../core/quorum.ts';
 import type { LeaseReply } from '../core/vote.ts';
 import { warnOfOtherServers } from '../instance/warning.ts';
 import type { Failure } from '../message/answer.ts';
@@ -50,8 +51,11 @@ export class VoteGate implements TimedOperation {
   /** A refused client sends no request, because its grants would get in the way of the other client. */
   readonly #unsent = new Set<number>();
   readonly #answered = new Set<number>();
+  readonly #granted: number[] = [];
+  /** The instances whose grants were counted while they were gaps. No later grant counts unless these have been proven. */
+  readonly #countedGaps: number[] = [];
   #stopWaitingForCheck: (() => void) | undefined;
-  /** A round waits for at most one exchange. */
+  /** A round starts at most one exchange of its own. */
   #mayRecheck: boolean;
   #hasRechecked = false;
   #awaitsSharedServers: boolean;
@@ -62,7 +66,7 @@ export class VoteGate implements TimedOperation {
     this.#context = context;
     this.#round = round;
     this.#awaitsSharedServers = round.request.isAcquisition;
-    this.#mayRecheck = check === undefined && round.request.isAcquisition;
+    this.#mayRecheck = round.request.isAcquisition;
     this.#stopWaitingForCheck = check?.onFinished(() => this.#onChecked());
   }
 
@@ -86,7 +90,7 @@ export class VoteGate implements TimedOperation {
         `locks the same names on ${batchers[instance]!.instance.name} alone`,
       );
     }
-    if (reply.kind === 'granted') this.#recheckIfNeeded(instance);
+    if (reply.kind === 'granted') this.#granted.push(instance);
     this.#heldBack.push([reply, instance]);
     this.#advance();
   }
@@ -105,9 +109,12 @@ export class VoteGate implements TimedOperation {
     this.#onChecked();
   }
 
-  #recheckIfNeeded(instance: number): void {
-    const check = this.#context.overlapCheck;
-    if (!this.#mayRecheck || check?.needsRecheck(instance) !== true) return;
+  #recheckIfNeeded(): void {
+    const { overlapCheck: check, quorum } = this.#context;
+    if (check === undefined || !this.#mayRecheck || this.#stopWaitingForCheck !== undefined) return;
+    // Too few grants win nothing, and the error for a missing quorum should show which servers work.
+    if (!check.isAdmitted && !isQuorum(quorum, this.#granted.length)) return;
+    if (!this.#granted.some((instance) => check.needsRecheck(instance))) return;
     this.#mayRecheck = false;
     this.#hasRechecked = true;
     if (check.recheck()) this.#stopWaitingForCheck = check.onFinished(() => this.#onChecked());
@@ -126,6 +133,7 @@ export class VoteGate implements TimedOperation {
   }
 
   #advance(): void {
+    this.#recheckIfNeeded();
     const hasAnswer = this.#heldBack.some(([{ kind }]) => kind !== 'down');
     if (hasAnswer && (this.#stopWaitingForCheck !== undefined || this.#askSharedServers())) {
       this.#startTimer();
@@ -134,7 +142,10 @@ export class VoteGate implements TimedOperation {
     if (this.#stopWaitingForCheck === undefined) this.#context.sharedTimer.delete(this);
     for (const [reply, instance] of this.#heldBack.splice(0)) {
       const refusal = this.#findRefusal(reply, instance);
-      if (refusal !== undefined && reply.kind === 'granted') this.#round.releaseGrant(instance);
+      if (reply.kind === 'granted') {
+        if (refusal !== undefined) this.#round.releaseGrant(instance);
+        else if (this.#context.overlapCheck?.isGap(instance)) this.#countedGaps.push(instance);
+      }
       this.#round.count(refusal ?? reply, instance);
     }
   }
@@ -155,7 +166,9 @@ export class VoteGate implements TimedOperation {
     if (check?.conflict !== undefined) return { kind: 'down', cause: check.conflict };
     if (reply.kind !== 'granted' && reply.kind !== 'extended') return undefined;
     if (this.#singleServerHolder !== undefined) return this.#singleServerHolder;
-    const isUnproven = check?.isUnproven(instance) || (this.#hasRechecked && check?.isGap(instance));
+    const isUnproven = [instance, ...this.#countedGaps].some(
+      (each) => check?.isUnproven(each) || (this.#hasRechecked && check?.isGap(each)),
+    );
     return isUnproven ? { kind: 'down', cause: new Error(UNPROVEN_MESSAGE) } : undefined;
   }
 

@@ -1,7 +1,8 @@
 /** Clients with different lists of five redis-server processes. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Redlock } from '../../../../src/redlock.ts';
+import { Redlock, type RedlockOptions } from '../../../../src/redlock.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import { startServers } from '../../../support/redis/redis-process.ts';
 
@@ -14,14 +15,14 @@ async function startFleet() {
     await Promise.all(stops.map((stop) => stop()));
     await Promise.all(servers.map((server) => server.stop()));
   });
-  const start = (indexes: readonly number[], host = '127.0.0.1') => {
+  const start = (indexes: readonly number[], host = '127.0.0.1', options: RedlockOptions = OPTIONS) => {
     const clients = indexes.map((index) =>
       new Redis({ host, port: servers[index]!.port, family: 4, retryStrategy: () => 20 }).on(
         'error',
         () => {},
       ),
     );
-    const locks = new Redlock(clients, OPTIONS);
+    const locks = new Redlock(clients, options);
     stops.push(() => locks.close().finally(() => clients.map((client) => client.disconnect())));
     return locks;
   };
@@ -58,6 +59,40 @@ describe.skipIf(!oracleAvailable)('on redis-server', () => {
         expect(await lock(start([0, 1, 2], host))).toBe('granted');
     }
     server.resume();
+  });
+
+  it("a majority that answers late doesn't grant the locks of a list that was admitted meanwhile", async () => {
+    const { servers, start } = await startFleet();
+    const options = { quarantineNewServers: false, ttlMs: 2_000, waitMs: 1_500 };
+    const everyServer = start([0, 1, 2, 3, 4], undefined, { ...options, ttlMs: 1_000 });
+    await everyServer.using('job', { waitMs: 10_000 }, () => sleep(500));
+    await everyServer.close();
+    await sleep(2_500);
+
+    const service = start([0, 1, 2], undefined, options);
+    await service.using('job', { waitMs: 10_000 }, () => {});
+    let isWorking = true;
+    const work = Promise.try(async () => {
+      while (isWorking) await lock(service).then(() => sleep(200));
+    });
+    await sleep(3_000);
+    for (const server of servers.slice(0, 2)) server.stall();
+    await sleep(4_000);
+
+    const stray = start([3, 4, 2], undefined, { ...options, ttlMs: 15_000, waitMs: 20_000 });
+    const names = Array.from({ length: 8 }, (_, index) => `order-${index}`);
+    const held = await Array.fromAsync(names, (name) => stray.acquire(name));
+    const attempts = [];
+    for (const name of names) {
+      attempts.push(lock(service, name));
+      await sleep(10);
+    }
+    for (const server of servers.slice(0, 2)) server.resume();
+    const results = await Promise.all(attempts);
+    isWorking = false;
+    await work;
+    expect(held.filter(({ isHeld }) => isHeld)).toHaveLength(names.length);
+    expect(results).not.toContain('granted');
   });
 
   it('a server that is listed under two names is refused', async () => {

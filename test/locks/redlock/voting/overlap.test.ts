@@ -165,8 +165,10 @@ describe('beside a stray process that keeps trying', () => {
     service.world.stallsUntilMs = service.world.monotonicMs() + stallMs;
     await clock.advanceAsync(stallMs - 500);
     const held = await stray.hold('order');
+    const idleStray = start('cde', {}, { ttlMs: 1_000 });
+    expect(await clock.advanceUntil(idleStray.attempt())).toBe('granted');
     await clock.advanceAsync(500);
-    return { clock, service, stray, held, use };
+    return { clock, service, stray, idleStray, held, use };
   }
 
   it.each([3_000, 60_000])(
@@ -179,6 +181,37 @@ describe('beside a stray process that keeps trying', () => {
       expect(await clock.advanceUntil(stray.attempt())).toContain('conflicting setup');
     },
   );
+
+  it.each(['another process of the stray list is refused', 'the shared server hangs for a moment'])(
+    "a service that has stalled still waits for the stray's lock if %s",
+    async (event) => {
+      const { clock, service, held, idleStray } = await stall(3_000);
+      const lock = service.attempt('order', { waitMs: 3 * TTL_MS }).then((result) => [result, held.isHeld]);
+      await clock.advanceAsync(1_000);
+      if (event.includes('refused')) void idleStray.attempt();
+      else service.routes.c = 'hung';
+      await clock.advanceAsync(1_500);
+      service.routes.c = 0;
+      expect(await clock.advanceUntil(lock)).toEqual(['granted', false]);
+    },
+  );
+
+  it('a majority that returns while the shared server hangs waits for the list that this server has shown', async () => {
+    const { clock, start, use } = await fixture();
+    const [service, stray] = [start('abc', {}, { ttlMs: 2_000 }), start('cde')];
+    await use(12, [service]);
+    Object.assign(service.routes, { a: 'down', b: 'down' });
+    await use(4, [], [service]);
+    const held = await stray.hold('order');
+    await use(1, [], [service]);
+    Object.assign(service.routes, { a: 0, b: 0, c: 'hung' });
+    const lock = service.attempt('order', { waitMs: TTL_MS / 2 });
+    expect(await clock.advanceUntil(lock)).not.toBe('granted');
+    expect(held.isHeld).toBe(true);
+    service.routes.c = 0;
+    const retry = service.attempt('order', { waitMs: 3 * TTL_MS }).then((result) => [result, held.isHeld]);
+    expect(await clock.advanceUntil(retry)).toEqual(['granted', false]);
+  });
 
   it('a process that stalls for ten minutes is the newcomer', async () => {
     const { clock, service, held } = await stall(600_000);
