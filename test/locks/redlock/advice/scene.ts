@@ -95,7 +95,8 @@ export function itInScene(title: string, body: (scene: Scene) => Promise<void>):
 export function untilFollowing(replica: RedisProcess): Promise<void> {
   return until(
     'the replica to follow',
-    async () => /slave.*connected/s.test(await replica.call('ROLE')),
+    // Sentinel disconnects all clients of a server that it demotes, so a poll can lose its connection.
+    async () => /slave.*connected/s.test(await replica.call('ROLE').catch(() => '')),
     WAIT_MS,
   );
 }
