@@ -86,7 +86,7 @@ local function sweep(added_count, written)
     local fields, expired = page[2], {}
     for i = 1, #fields, 2 do
       -- Comparing the strings first rules out most live backups without parsing them.
-      expired[#expired + 1] = fields[i + 1] < shown_now and backup_fields.parse(fields[i + 1]) <= now and fields[i] or nil
+      expired[#expired + 1] = fields[i + 1] < shown_now and backup_fields.parse(fields[i + 1]) <= now and fields[i] or nil -- tidelock: ignore string-order
     end
     backup_fields.delete(expired)
     cursor = page[1]

@@ -11,8 +11,8 @@ export interface Safeguards extends RoundSafeguards {
   readonly overlapMs: number;
   /** Whether holders confirm their locks in the background, and reclaim them during a grace period. */
   readonly reasserts: boolean;
-  /** Replaces the Lua scripts, for example with broken versions. */
-  readonly scripts?: Scripts;
+  /** Replaces Lua scripts, for example with broken versions. */
+  readonly scripts?: Partial<Scripts>;
   /** Set by the model checker, which has no saved schedules that the comparison of server lists could change. @internal */
   readonly comparesServersInSimulations?: boolean;
   /** @internal */
