@@ -30,7 +30,7 @@ it.each([
   ],
   [
     'a script that forgets to raise `high`',
-    { scripts: editScripts(['if shown_high then', 'if false then', 'acquire']) },
+    { scripts: editScripts(["'high', shown_high, unpack(unsaved)", 'unpack(unsaved)', 'acquire']) },
     'acquire.lua stores a token that its counter has not reached',
   ],
   [
