@@ -8,28 +8,44 @@ import type { Plugin } from 'esbuild';
 import ts from 'typescript';
 
 /** esbuild's own comment at the start of a module. `hoistImports` adds one in a better place, and Lua's variables name their file. */
-const ESBUILD_FILE_NAME = /^\/\/ (?:[\w/-]+\.ts|lua:\S+)\n/gm;
+const ESBUILD_FILE_NAME = /^\/\/ (?:[\w/-]+\.ts|lua:\S+|.*lock-scripts\.js)\n/gm;
 /** esbuild's annotation of an empty collection, which only gets in a reader's way. */
 const PURE_COLLECTION = /\/\* @__PURE__ \*\/ (?=new (?:Weak)?(?:Map|Set)\(\))/g;
+const DOC_COMMENT = /\/\*\*.*?\*\//gs;
 
-/** Strips types with TypeScript, which also drops their comments, and marks the comments that remain. */
-export const markComments: Plugin = {
-  name: 'mark-comments',
-  setup: ({ onLoad }) =>
-    onLoad({ filter: /\.ts$/ }, async ({ path }) => {
-      const { outputText } = ts.transpileModule(await readFile(path, 'utf8'), {
-        compilerOptions: {
-          target: ts.ScriptTarget.ES2022,
-          module: ts.ModuleKind.ESNext,
-          verbatimModuleSyntax: true,
-        },
-      });
-      const code = hoistImports(outputText, `// ${relative('.', path).replaceAll('\\', '/')}`);
-      const marks = findComments(code).map((start) => start + '//'.length);
-      const pieces = [0, ...marks].map((start, index) => code.slice(start, marks[index]));
-      return { contents: pieces.join('!'), loader: 'js' };
-    }),
-};
+/**
+ * Strips types with TypeScript, which also drops their comments, and marks the comments that remain.
+ * @param declarations the package's types. A doc comment that they contain is dropped, because editors show it from there.
+ */
+export function markComments(declarations: string): Plugin {
+  const published = new Set(declarations.match(DOC_COMMENT)?.map(collapseSpaces));
+  return {
+    name: 'mark-comments',
+    setup: ({ onLoad }) =>
+      onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+        const { outputText } = ts.transpileModule(await readFile(path, 'utf8'), {
+          compilerOptions: {
+            target: ts.ScriptTarget.ES2022,
+            module: ts.ModuleKind.ESNext,
+            verbatimModuleSyntax: true,
+          },
+        });
+        const code = hoistImports(
+          outputText.replace(DOC_COMMENT, (comment) =>
+            published.has(collapseSpaces(comment)) ? '' : comment,
+          ),
+          `// ${relative('.', path).replaceAll('\\', '/')}`,
+        );
+        const marks = findComments(code).map((start) => start + '//'.length);
+        const pieces = [0, ...marks].map((start, index) => code.slice(start, marks[index]));
+        return { contents: pieces.join('!'), loader: 'js' };
+      }),
+  };
+}
+
+function collapseSpaces(text: string): string {
+  return text.replace(/\s+/g, ' ');
+}
 
 /** Removes the marks. esbuild has dropped all blank lines, so this also puts one before each comment. */
 export function unmarkComments(code: string): string {

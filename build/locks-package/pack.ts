@@ -6,13 +6,13 @@ import { execSync } from 'node:child_process';
 import { copyFileSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { build } from 'tsup';
+import { build, type Options } from 'tsup';
 import { restoreClassNames } from '../chunk.ts';
 import { buildDeclarations } from '../declarations.ts';
 import { indentWithTabs } from './indent.ts';
 import { markComments, unmarkComments } from './keep-comments.ts';
 import { createManifest } from './manifest.ts';
-import { readableLua } from './readable-lua.ts';
+import { createScriptsModule, readableLua } from './readable-lua.ts';
 
 const ENTRIES = ['redlock', 'node-redlock'];
 const [, , DESTINATION = '.'] = process.argv;
@@ -21,23 +21,24 @@ const tidelock = JSON.parse(readFileSync('package.json', 'utf8'));
 const stage = mkdtempSync(join(tmpdir(), 'tidelock-redlock-'));
 const dist = join(stage, 'dist');
 
-async function buildCode(): Promise<void> {
-  await build({
+/** Builds readable code. It doesn't repeat the doc comments of the declarations, so those must be built first. */
+function buildReadable(options: Options): Promise<void> {
+  const declarations = globSync('*.d.cts', { cwd: dist }).map((name) =>
+    readFileSync(join(dist, name), 'utf8'),
+  );
+  return build({
     config: false,
     silent: true,
-    entry: ENTRIES.map((name) => `src/${name}.ts`),
     outDir: dist,
-    format: ['esm', 'cjs'],
     target: 'node26',
-    splitting: true,
     // Deno and Cloudflare Workers only know Node's modules by their `node:` names.
     removeNodeProtocol: false,
     define: { __TIDELOCK_VERSION__: JSON.stringify(tidelock.version) },
-    esbuildPlugins: [readableLua, markComments],
+    esbuildPlugins: [readableLua, markComments(declarations.join('\n'))],
     // esbuild would remove an unused function but keep its comment. Rollup, which `treeshake` runs, removes both.
     treeshake: { moduleSideEffects: false },
-    esbuildOptions: (options) =>
-      Object.assign(options, {
+    esbuildOptions: (esbuild) =>
+      Object.assign(esbuild, {
         treeShaking: false,
         legalComments: 'inline',
         charset: 'utf8',
@@ -49,7 +50,19 @@ async function buildCode(): Promise<void> {
         renderChunk: (code) => ({ code: indentWithTabs(restoreClassNames(unmarkComments(code))) }),
       },
     ],
+    ...options,
   });
+}
+
+async function buildCode(): Promise<void> {
+  await buildReadable({
+    entry: ENTRIES.map((name) => `src/${name}.ts`),
+    format: ['esm', 'cjs'],
+    splitting: true,
+  });
+  const scripts = join(stage, 'lock-scripts.js');
+  writeFileSync(scripts, createScriptsModule());
+  await buildReadable({ entry: { 'lock-scripts': scripts }, format: ['cjs'], splitting: true });
   // `require` returns the class, as with redlock 4. See `writeEntry` in ../node.ts for the form of the assignment.
   writeFileSync(
     join(dist, 'node-redlock-class.cjs'),
@@ -70,8 +83,8 @@ async function buildTypes(): Promise<void> {
 }
 
 try {
-  await buildCode();
   await buildTypes();
+  await buildCode();
   writeFileSync(join(stage, 'package.json'), `${JSON.stringify(createManifest(tidelock), null, 2)}\n`);
   copyFileSync('build/locks-package/README.md', join(stage, 'README.md'));
   copyFileSync('LICENSE', join(stage, 'LICENSE'));

@@ -23,9 +23,9 @@ const INCLUDED_FILES = ['part', 'check'].flatMap((name) =>
 const readManifest = (name: string) => JSON.parse(readFileSync(tool(`${name}/package.json`), 'utf8'));
 const node = (...args: readonly string[]) => run(APP, process.execPath, ...args);
 
-/** Returns the package's JavaScript in one module format. */
+/** Returns the package's JavaScript in one module format, with the lock scripts, which both formats load. */
 function readCode(extension: RegExp): string {
-  return filesBelow(INSTALLED, extension)
+  return [...new Set([...filesBelow(INSTALLED, extension), join(INSTALLED, 'dist/lock-scripts.cjs')])]
     .map((file) => readFileSync(file, 'utf8'))
     .join('\n');
 }
@@ -80,11 +80,12 @@ describe('the package', () => {
           ts.transpile(readProjectFile(join(ROOT, file)), options).match(/(?<=^ *)(\/\/|\/?\*+) .+/gm) ?? []
         );
       });
-      const lua = [...LOCK_SCRIPTS, ...INCLUDED_FILES].flatMap((file) =>
-        readProjectFile(file)
-          .split(/^--- @include .+$/m)
-          .map((text) => text.trim().replace(/[\\`]/g, '\\$&')),
-      );
+      const lua = [...LOCK_SCRIPTS, ...INCLUDED_FILES].flatMap((file) => {
+        const [, header = '', rest = ''] =
+          /^((?:--(?!- @include ).*\n)*)([^]*)/.exec(readProjectFile(file)) ?? [];
+        const fragments = rest.split(/^--- @include .+$/m);
+        return [header, ...fragments.map((text) => text.trim().replace(/[\\`]/g, '\\$&'))];
+      });
       expect(comments.length).toBeGreaterThan(20);
       expect([...comments, ...lua].filter((line) => !code.includes(line))).toEqual([]);
     },
@@ -92,7 +93,9 @@ describe('the package', () => {
 
   it('sends Redis the same lock scripts as tidelock', async () => {
     // The package doesn't export this function, so load a copy that does.
-    const copy = join(createTemporaryDirectory(), 'shared.mjs');
+    const directory = createTemporaryDirectory();
+    const copy = join(directory, 'shared.mjs');
+    cpSync(join(INSTALLED, 'dist/lock-scripts.cjs'), join(directory, 'lock-scripts.cjs'));
     const code = readFileSync(join(INSTALLED, 'dist/shared.js'), 'utf8');
     writeFileSync(copy, `${code}\nexport default loadScripts;`);
     const { default: loadScripts } = await import(pathToFileURL(copy).href);
