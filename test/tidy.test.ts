@@ -70,19 +70,14 @@ const RESTRICTED: readonly (readonly [code: RegExp, files: RegExp, instead: stri
     'compile with src/vm/fengari/parser.ts: src/vm/dump serves only string.dump',
   ],
   [
-    /OBSERVER_KEY|'tidelock\.(observer|explor)/,
-    /^base\/debug\/observer\.ts$|^test-tools\/race\//,
-    'use src/base/debug/observer.ts',
-  ],
-  [
-    /\bfindObserver\(/,
-    /\/(observer|async-context|diagnosis|engine\/transport|library-loader)\.ts$/,
-    'behave the same under the race explorer, with runOutsideSchedule if necessary',
+    /\bHOST_KEY\b|\bfindInstalledHost\b|'tidelock\.host'/,
+    /^base\/host\/|^test-tools\/|\/wiring\/host\.ts$|\/library-loader\.ts$/,
+    'take what you need from the Host that wiring/ has resolved',
   ],
   [
     /\(globalThis\b|\bglobalThis[.[]/,
     /^(?!locks\/|client\/)|\/outside-trace\.ts$/,
-    'add no hook beside src/base/debug/observer.ts',
+    'add no hook beside src/base/host/host.ts',
   ],
 ];
 

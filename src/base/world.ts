@@ -47,8 +47,6 @@ export interface World {
   defer(callback: () => void): void;
   /** Whether time stands still until a test advances it, so a call that isn't meant to wait must not sleep. @internal */
   readonly isManual?: boolean;
-  /** Whether this is a machine in the lab or the model checker, whose outages and delays are deliberate. @internal */
-  readonly isSimulated?: boolean;
 }
 
 /** Options for {@link World.setTimer}. */

@@ -1,5 +1,4 @@
 /** Runs scripts and functions on an embedded engine. */
-import { findObserver } from '../../base/debug/observer.ts';
 import type { Script } from '../instance.ts';
 import { stringsToBuffers, toRawCommand } from '../transport/raw.ts';
 import { type Operands, ScriptCall, type ScriptCommand, type Transport } from '../transport/sender.ts';
@@ -11,7 +10,6 @@ export function evaluateInEngine(
   keys: readonly string[],
   args: readonly string[],
 ): unknown {
-  findObserver()?.onEngineScript();
   return runInEngine(engine, new ScriptCall(script, keys, args));
 }
 

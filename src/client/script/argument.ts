@@ -63,7 +63,7 @@ export function toArgument(value: unknown, describe: () => string): string | Buf
   );
 }
 
-/** Unlike `instanceof`, this also accepts an array from another realm, such as a Jest sandbox. */
+/** Unlike `instanceof`, this also accepts an array from another realm, such as a `node:vm` context. */
 function isBytes(value: unknown): value is Uint8Array {
   return ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array';
 }

@@ -22,8 +22,8 @@ export function hideClients<Given extends Clients>(clients: Given): Given {
 
 /**
  * Turns a data property into an accessor that can still be read and written. `console.dir` and Node's report of an uncaught
- * error ignore custom inspectors, and `%o` prints properties that aren't enumerable, but none of them calls a getter. Jest
- * and JSON loggers do call it, if it is enumerable.
+ * error ignore custom inspectors, and `%o` prints properties that aren't enumerable, but none of them calls a getter. Deep
+ * comparisons and JSON loggers do call it, if it is enumerable.
  */
 export function hideBehindGetter(
   owner: object,

@@ -2,8 +2,9 @@
  * Gets a function library onto a client's masters. Only an explicit load waits for all of them: a call must not depend on
  * a master that doesn't own its keys.
  */
-import { findObserver } from '../../base/debug/observer.ts';
+
 import { isError } from '../../base/error.ts';
+import { findInstalledHost } from '../../base/host/host.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
 import { hasPendingMulti } from '../../client/ioredis/internals.ts';
 import type { ScriptClient } from '../../client/script/call.ts';
@@ -19,8 +20,7 @@ const keptSourcesByClient = new WeakMap<object, Map<string, string>>();
 export const hasMessage = (error: unknown, message: string): boolean =>
   isError(error) && error.message === message;
 
-/** A schedule and its replay token must not depend on what a connection has sent in earlier schedules. */
-const isExploring = (): boolean => findObserver() !== undefined;
+const remembersLoads = (): boolean => findInstalledHost()?.resetsServers !== true;
 
 export class LibraryLoader {
   readonly #name: string;
@@ -47,7 +47,7 @@ export class LibraryLoader {
    * missing, and then the call itself fails.
    */
   sendAhead(client: ScriptClient, connection: Connection | undefined): void {
-    if (connection === undefined || wasSent(connection, this.#name) || isExploring()) return;
+    if (connection === undefined || wasSent(connection, this.#name) || !remembersLoads()) return;
     withMasters(client, (masters) =>
       Promise.all(
         masters
@@ -95,7 +95,7 @@ export class LibraryLoader {
       const isRefused = isError(error) && WRITE_REFUSED_PATTERN.test(error.message);
       if (!isRefused || !(await this.#isListed(master))) throw error;
     }
-    if (!isExploring()) getKeptSources(master)?.set(this.#name, this.#source);
+    if (remembersLoads()) getKeptSources(master)?.set(this.#name, this.#source);
   }
 
   #isListed(master: Master): Promise<boolean> {

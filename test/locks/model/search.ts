@@ -327,11 +327,8 @@ export function start(
         isCluster,
         rate,
         options: optionsOf(deployment, index),
-        safeguards: {
-          ...safeguards,
-          ...limits,
-          ...(comparesLists && { comparesServersInSimulations: true }),
-        },
+        comparesLists,
+        safeguards: { ...safeguards, ...limits },
       }),
       ...{ status: 'running', isWriting: false, calledAtMs: 0 },
     })),

@@ -6,12 +6,10 @@
  * network message. Every other call, and a mutex whose first round is lost, continues in acquisition.ts.
  */
 
-import { RealWorld } from '../../../base/world.ts';
 import type { Lock } from '../api/lock.ts';
 import type { Release } from '../hold/release.ts';
 import { startRenewal } from '../hold/renewal.ts';
 import { type LockOptions, replyTimeoutMs } from '../option.ts';
-import { isSimulation } from '../scheduling/async-context.ts';
 import { acquireRequest } from '../script/acquire.ts';
 import type { RunningWork } from '../shutdown/running-work.ts';
 import type { Shutdown } from '../shutdown/shutdown.ts';
@@ -62,10 +60,7 @@ export class LockCalls {
     return new Promise((resolve) => this.#admit(request, resolve));
   }
 
-  /**
-   * For the race explorer, which stops callers halfway. They would keep their places in the queue forever, and their hints would
-   * change the requests of the next schedule.
-   */
+  /** Forgets the places in the queue and the hints of all callers so far, for a host that has ended their processes. */
   resetLocalQueue(): void {
     this.#services.localQueue = new LocalQueue();
     this.#lockKinds.permitHints.clear();
@@ -75,8 +70,7 @@ export class LockCalls {
   #admit(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
     const { throttle, cancellations, settings } = this.context;
     this.#shutdown.assertAdmitted(request.resources);
-    // Only the race explorer observes calls. It starts them itself, at a step of its schedule.
-    if (request.asyncContext.observedCall?.defer(this, request, resolve)) return;
+    if (request.asyncContext.deferCall?.(this, request, resolve)) return;
     this.renewIdIfIdle();
     if (!throttle.isFull) {
       this.#start(request, resolve);
@@ -184,7 +178,7 @@ export class LockCalls {
     } finally {
       this.#work.removeCallback(running);
     }
-    // A lock can be lost within its deadline, as in a failover. The race explorer conceals that through `wasHeld`.
+    // A lock can be lost within its deadline, as in a failover.
     const lossAtRelease =
       release?.wasHeld === false
         ? (held.takeover ?? (isUnconfirmed ? held.lossRecord?.loss : undefined))
@@ -197,12 +191,11 @@ export class LockCalls {
     return outcome.result;
   }
 
-  /** Keeps the copies of a process's memory snapshot from sharing lock values. A simulation must draw no extra random number. */
+  /** Keeps the copies of a process's memory snapshot from sharing lock values. */
   renewIdIfIdle(): void {
     const { settings, values } = this.context;
     const isIdle = this.#work.lockCount === 0 && this.#work.acquisitionCount === 0;
-    if (isIdle && settings.world instanceof RealWorld && !isSimulation(settings.world))
-      values.renewIdAfterPause();
+    if (isIdle && settings.host.clonesProcesses()) values.renewIdAfterPause();
   }
 
   /** @param fastPath the turn that the fast path has taken, and the round that it has lost, if it has run one */

@@ -1,4 +1,5 @@
 /** Validates the arguments of a lock call, and chooses the kind of lock from them. */
+import type { AsyncContext } from '../../../base/host/host.ts';
 import { slotOf } from '../../../client/hash-slot.ts';
 import type { TransferTicket } from '../hold/ticket.ts';
 import { AdoptedKind } from '../kind/adopted.ts';
@@ -12,7 +13,6 @@ import { SemaphoreKind } from '../kind/semaphore/semaphore.ts';
 import { SharedStates } from '../kind/shared-state.ts';
 import { keysOf, permitKeysOf, type ResourceKeys } from '../message/key.ts';
 import { type LockOptions, normalizeResources, resolveLockOptions } from '../option.ts';
-import { type AsyncContext, captureContext } from '../scheduling/async-context.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 import type { Caller, CallerParams } from '../wait/caller.ts';
 import type { Turn } from '../wait/local-queue.ts';
@@ -50,7 +50,7 @@ export function parseRequest(
         : resources.map((resource) => keysOf(settings.prefix, resource));
   if (hasCluster) assertOneSlot(keys);
   terms.signal?.throwIfAborted();
-  return { resources, keys, options: terms, asyncContext: captureContext() };
+  return { resources, keys, options: terms, asyncContext: settings.host.captureContext() };
 }
 
 /** Whether the request is for an ordinary mutex on one resource. */

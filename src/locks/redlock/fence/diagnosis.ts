@@ -3,20 +3,15 @@
  * a holder that entered again would then commit what it had read before.
  */
 
-import { findObserver, runOutsideSchedule } from '../../../base/debug/observer.ts';
-import { findLockView, type LockView } from '../hold/lock-view.ts';
-
-/** Whether a lock is known to have been removed from Redis, so that a fence's rejection needs no further explanation. */
-export function isKnownLost({ value }: LockView): boolean {
-  return findObserver()?.hasRemovedLock(value) === true;
-}
+import type { Host } from '../../../base/host/host.ts';
+import { findLockView } from '../hold/lock-view.ts';
 
 /** Whether Redis confirms that a rejected holder still has its exclusive lock, which rules out a later holder. */
-export async function isStillHolder(fenced: object): Promise<boolean> {
+export async function isStillHolder(fenced: object, host: Host): Promise<boolean> {
   const view = findLockView(fenced);
-  if (view?.kind !== 'exclusive' || isKnownLost(view)) return false;
+  if (view?.kind !== 'exclusive' || host.hasRemovedLock(view.value)) return false;
   // Without an answer, the fence's own error stands.
-  return runOutsideSchedule(() => view.confirm()).catch(() => false);
+  return host.runCheck(() => view.confirm()).catch(() => false);
 }
 
 export function assertNoPermit(fenced: object): void {

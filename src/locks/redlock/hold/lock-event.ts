@@ -1,8 +1,6 @@
 /** Reports a held lock's extensions, loss and release to the counters, diagnostics channels and telemetry. */
 
-import { warnOnce } from '../../../base/input/warning.ts';
 import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
-import { isSimulation } from '../scheduling/async-context.ts';
 import type { ExtensionEvent } from '../telemetry/event.ts';
 import type { RoundRunner } from '../voting/round-runner.ts';
 import type { LossRecord } from './lock-loss.ts';
@@ -57,8 +55,7 @@ export function reportLoss(lock: KeptLock, { reason, lostAt, verdicts }: LossRec
 
 /** Only the detail names the lock, so that the warning is printed once. */
 export function warnOfTakeover({ context, params }: KeptLock): void {
-  if (isSimulation(context.settings.world)) return;
-  warnOnce(
+  context.settings.host.warnOnce(
     'TIDELOCK_LOCK_LOST',
     'A lock was lost, and another client acquired it before it was released, so their work may have overlapped with yours. ' +
       'To handle that, check the wasHeld that release() returns, or call using(), which throws LockLost. ' +

@@ -1,4 +1,4 @@
-/** The limits on a client's batches and background work. None may affect safety, so the model checker shrinks them all. */
+/** The limits on a client's batches and background work. None may affect safety, whatever its value. */
 export const DEFAULT_LIMITS = {
   /** Up to this many locks poll even if they are idle, so that `isHeld` reflects a forced release. */
   idlePollers: 16,

@@ -123,7 +123,7 @@ export class JobCall<T> {
     this.#waitsSinceMs = this.#nowMs;
     const cause = isError(error) ? error.message : tryOrUndefined(() => String(error));
     warnOfJob(
-      locks.context.settings.world,
+      locks.context.settings.host,
       `Attempt ${attempt.attempt} of the job ${name} failed, and may be retried: ${cause}`,
     );
     return 0;

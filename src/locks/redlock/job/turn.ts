@@ -85,7 +85,7 @@ export class Turn<T> {
     const { locks, name, periodMs, retries, callback, runningJobs } = this.#job;
     const { held } = lock;
     const runKey = this.#formatRunKey(attempt.run);
-    const stopWatching = warnIfOverdue(locks.context.settings.world, name, periodMs);
+    const stopWatching = warnIfOverdue(locks.context.settings.host, name, periodMs);
     const notifier = held.upkeep.watch();
     this.state = { kind: 'attempted', attempt };
     runningJobs.add(runKey);
@@ -115,7 +115,7 @@ export class Turn<T> {
       if (outcome === 'failed' || attempt.attempt > attempt.retries) return;
       if (tries === MAX_RECORD_TRIES || !lock.held.checkHeld() || areClientsClosed(locks.context)) {
         const message = `The job ${name} has succeeded, but Redis is unavailable and didn't record that, so it may be retried.`;
-        return warnOfJob(settings.world, message);
+        return warnOfJob(settings.host, message);
       }
       await sleep(settings.world, RECORD_RETRY_MS, renewalCancellations.forSignal(undefined));
     }

@@ -1,28 +1,25 @@
-/** The warnings about `runOnce` jobs. The race explorer and the lab provoke their causes on purpose, so they get none. */
-import { warn } from '../../../base/input/warning.ts';
-import { MAX_TIMEOUT_MS, type Timer, type World } from '../../../base/world.ts';
-import { isSimulation } from '../scheduling/async-context.ts';
+/** The warnings about `runOnce` jobs. */
+import type { Host } from '../../../base/host/host.ts';
+import { MAX_TIMEOUT_MS, type Timer } from '../../../base/world.ts';
 
 /** Reports a failure that no call may reject with, because a retry can follow it. */
-export function warnOfJob(world: World, message: string): void {
-  if (!isSimulation(world)) warn('TIDELOCK_JOB', message);
+export function warnOfJob(host: Host, message: string): void {
+  host.warn('TIDELOCK_JOB', message);
 }
 
 /** Warns of a run that makes all processes skip the job, because to them that looks normal. Returns a function that stops it. */
-export function warnIfOverdue(world: World, name: string, periodMs: number): () => void {
-  // Another timer would also change the schedules that replay tokens refer to.
-  if (isSimulation(world)) return () => {};
+export function warnIfOverdue(host: Host, name: string, periodMs: number): () => void {
   let timer: Timer;
   const waitFor = (ms: number) => {
     const onDue = () =>
       ms > MAX_TIMEOUT_MS
         ? waitFor(ms - MAX_TIMEOUT_MS)
-        : warn(
+        : host.warn(
             'TIDELOCK_SLOW_JOB',
             `The job ${name} has been running for two periods of ${periodMs} ms, and all processes skip it while this run ` +
               'holds the lock. Find out why it hangs, and set maxHoldMs to limit a run.',
           );
-    timer = world.setTimer(onDue, Math.min(ms, MAX_TIMEOUT_MS));
+    timer = host.setWatchdog(onDue, Math.min(ms, MAX_TIMEOUT_MS));
   };
   waitFor(2 * periodMs);
   return () => timer.cancel();

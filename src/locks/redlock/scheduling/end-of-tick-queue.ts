@@ -2,10 +2,12 @@
  * Runs callbacks at the end of the current tick. The instances of a quorum share one EndOfTickQueue, so that all their
  * requests are sent from a single scheduled callback.
  */
+
 import { nextTick } from '../../../base/event-loop.ts';
-import { captureContext } from './async-context.ts';
+import type { Host } from '../../../base/host/host.ts';
 
 export class EndOfTickQueue {
+  readonly #host: Host;
   readonly #scheduleCallback: (callback: () => void) => void;
   #callbacks: (() => void)[] = [];
   /** The number of ticks in which callbacks have run. It serves as an ID for the current tick. */
@@ -17,7 +19,8 @@ export class EndOfTickQueue {
     for (let i = 0; i < due.length; i++) due[i]?.();
   };
 
-  constructor(schedule: (callback: () => void) => void = nextTick) {
+  constructor(host: Host, schedule: (callback: () => void) => void = nextTick) {
+    this.#host = host;
     this.#scheduleCallback = schedule;
   }
 
@@ -34,7 +37,7 @@ export class EndOfTickQueue {
       return;
     }
     // Only the first callback inherits its context through the scheduler.
-    const context = captureContext();
+    const context = this.#host.captureContext();
     this.#callbacks.push(() => context.runInAsyncScope(callback));
   }
 

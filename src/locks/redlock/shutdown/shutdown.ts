@@ -1,10 +1,8 @@
 /** Closes a Redlock, in the phases that `Phase` lists. */
-import { warn } from '../../../base/input/warning.ts';
 import { LockUnavailable } from '../error.ts';
 import type { HeldLock } from '../hold/held-lock.ts';
 import { lockScopes } from '../hold/scope.ts';
 import { instanceTimeoutOf } from '../option.ts';
-import { isSimulation } from '../scheduling/async-context.ts';
 import { sleep, wakerOf } from '../scheduling/sleep.ts';
 import { TimeLimit } from '../scheduling/time-limit.ts';
 import type { SharedServices } from '../wait/caller.ts';
@@ -180,12 +178,11 @@ export class Shutdown {
     const names = [...new Set(inUse.flatMap(({ resources }) => resources))];
     const more =
       names.length > MAX_NAMES_IN_WARNING ? ` and ${names.length - MAX_NAMES_IN_WARNING} more` : '';
-    if (!isSimulation(this.#services.context.settings.world))
-      warn(
-        'TIDELOCK_SHUTDOWN',
-        `close() has left the lock on ${names.slice(0, MAX_NAMES_IN_WARNING).join(', ')}${more} to expire, because it is still in use. ` +
-          'If its work is still running, exit now, or another process may start the same work beside it.',
-      );
+    this.#services.context.settings.host.warn(
+      'TIDELOCK_SHUTDOWN',
+      `close() has left the lock on ${names.slice(0, MAX_NAMES_IN_WARNING).join(', ')}${more} to expire, because it is still in use. ` +
+        'If its work is still running, exit now, or another process may start the same work beside it.',
+    );
     // A listener of one lock may release another.
     for (const held of inUse) if (held.checkHeld()) held.abandon('was left to expire by close()');
   }

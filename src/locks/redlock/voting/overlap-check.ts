@@ -21,7 +21,6 @@ import type { Failure } from '../message/answer.ts';
 import type { LockValues } from '../message/lock-value.ts';
 import type { RestartPolicy } from '../message/restart-policy.ts';
 import type { Settings } from '../option.ts';
-import { isSimulation } from '../scheduling/async-context.ts';
 import {
   type Admission,
   createServerList,
@@ -145,8 +144,7 @@ export class OverlapCheck {
     const leaseMs = Math.min(Math.max(ttlMs, MIN_LEASE_MS), safeguards.protectedTtlMs);
     const isDue = nowMs >= this.#renewsAtMs || leaseMs > this.#leaseMs || this.#exchange?.isUnsent === true;
     if (!isDue && nowMs < this.#checkedUntilMs) return false;
-    // An exchange would change the schedules that replay codes refer to.
-    if (isSimulation(settings.world) && safeguards.comparesServersInSimulations !== true) return false;
+    if (!settings.host.mayMixServerLists()) return false;
     this.#leaseMs = Math.max(this.#leaseMs, leaseMs);
     if (isDue) this.#renew(true);
     else this.#finishIfAnswered();
@@ -187,7 +185,7 @@ export class OverlapCheck {
     return this.isGap(instance) || this.isUnproven(instance);
   }
 
-  /** Whether a lock that is handed over without a new round may be accepted. A simulation has no exchanges. */
+  /** Whether a lock that is handed over without a new round may be accepted. */
   get allowsHandOver(): boolean {
     return this.#exchange === undefined || this.isAdmitted;
   }

@@ -13,11 +13,9 @@ export interface Safeguards extends RoundSafeguards {
   readonly reasserts: boolean;
   /** Replaces Lua scripts, for example with broken versions. */
   readonly scripts?: Partial<Scripts>;
-  /** Set by the model checker, which has no saved schedules that the comparison of server lists could change. @internal */
-  readonly comparesServersInSimulations?: boolean;
   /** @internal */
   readonly limits: Limits;
-  /** The hash slots that are checked after data loss in a cluster; by default, all. The model checker has two. */
+  /** The hash slots that are checked after data loss in a cluster; by default, all. */
   readonly slots?: readonly number[];
 }
 

@@ -3,10 +3,8 @@
  * nothing while the clients are reconnecting, and take turns to poll during the grace period that follows.
  */
 
-import { warn } from '../../../base/input/warning.ts';
 import type { Verdict } from '../error.ts';
 import { graceLeftMs, pauseLeftMs } from '../failure/advice.ts';
-import { isSimulation } from '../scheduling/async-context.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
 import { sleep, type Waker } from '../scheduling/sleep.ts';
 import { areClientsReconnecting, type QuorumContext } from '../voting/quorum-context.ts';
@@ -93,9 +91,9 @@ export class Outage implements Waker {
     const limitMs = pauseLeftMs(verdicts, quorum) > 0 ? LONG_GRACE_PERIOD_MS : LONG_OUTAGE_MS;
     if (!isReported && nowMs - sinceMs < limitMs) return;
     this.#reportedUntilMs = nowMs;
-    if (isReported || isSimulation(settings.world)) return;
+    if (isReported) return;
     const seconds = Math.round((nowMs - sinceMs) / 1_000);
-    warn(
+    settings.host.warn(
       'TIDELOCK_OUTAGE',
       `A lock call is still waiting for Redis after ${seconds} s: ${createError().message}`,
     );

@@ -3,13 +3,11 @@
  * a reconnect. A short-lived process could meet one in every run, so even calls that never wait for a holder wait it out, unless
  * the user has set a limit. Each kind is explained once.
  */
-import { warnOnce } from '../../../base/input/warning.ts';
 import type { QuarantineReason } from '../core/vote.ts';
 import { LockUnavailable, type Verdict } from '../error.ts';
 import { graceLeftMs, pauseLeftMs, RECOVERY_MS } from '../failure/advice.ts';
 import { describeHowToEndFirstWait } from '../failure/new-server.ts';
 import type { Api } from '../instance/checklist.ts';
-import { isSimulation } from '../scheduling/async-context.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
 import { sleep } from '../scheduling/sleep.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
@@ -69,15 +67,14 @@ export function maxPrecautionWaitMs({ restartPolicy }: Pick<Collaborators, 'rest
 export function explainPrecaution(verdicts: readonly Verdict[], context: Collaborators): void {
   const { batchers, quorum, restartPolicy, settings, profile } = context;
   const explanation = verdicts.map(findExplanation).find(Boolean);
-  if (explanation === undefined || graceLeftMs(verdicts, quorum) === 0 || isSimulation(settings.world))
-    return;
+  if (explanation === undefined || graceLeftMs(verdicts, quorum) === 0) return;
   // Without the first wait, an empty server only pauses after data loss that a client has seen. That is an outage.
   if (explanation === EXPLANATIONS.emptied && !restartPolicy.quarantinesNewServers) return;
   const servers = batchers.map(({ instance }) => instance.name).join(' or ');
   const { code, cause, fix } = explanation;
   const seconds = Math.ceil(settings.protectedTtlMs / 1_000);
   const advice = [...describeHowToEndFirstWait(verdicts, context), fix(profile.api)];
-  warnOnce(
+  settings.host.warnOnce(
     code,
     `Locks wait about ${seconds} s, because Redis at ${servers} ${cause}. ${advice.join('. ')}.`,
   );

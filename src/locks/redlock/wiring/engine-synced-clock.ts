@@ -19,7 +19,7 @@ interface EngineClockBaseline {
   readonly monotonicMs: number;
 }
 
-/** The race explorer attaches each caller's clock and random numbers to its clients under this symbol. */
+/** A client can bring its own clock and random numbers under this symbol. */
 const WORLD_KEY = Symbol.for('tidelock.world');
 
 /** Returns the World for locks on these clients, or undefined if all of them run in real time. */

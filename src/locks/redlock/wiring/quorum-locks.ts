@@ -3,6 +3,7 @@
  * lua/locks/README.md lists in reading order.
  */
 
+import { createPerProcess } from '../../../base/host/host.ts';
 import type { Instance } from '../../../client/instance.ts';
 import type { Lock } from '../api/lock.ts';
 import { type LockCallback, withLockScope } from '../call/callback.ts';
@@ -12,6 +13,7 @@ import type { Quorum } from '../core/quorum.ts';
 import { ignoreContention } from '../error.ts';
 import type { HeldLock } from '../hold/held-lock.ts';
 import { parseTicket } from '../hold/ticket.ts';
+import { seemsProduction } from '../instance/environment.ts';
 import { permitKeysOf, type ResourceKeys } from '../message/key.ts';
 import type { LockOptions, RedlockOptions } from '../option.ts';
 import { parseHandOver } from '../script/wait.ts';
@@ -29,6 +31,7 @@ import { passOn } from '../wait/pass-on.ts';
 import { waitOutPrecautions } from '../wait/precaution.ts';
 import { ReleaseFeed } from '../wait/release-feed.ts';
 import { UnreleasedLocks } from '../wait/unreleased-locks.ts';
+import { resolveHost } from './host.ts';
 
 /** The result of `tryUsing` and `runOnce`: whether the callback ran, and if so, what it returned. */
 export type Outcome<T> = { readonly ran: true; readonly value: T } | { readonly ran: false };
@@ -37,8 +40,8 @@ export class QuorumLocks {
   readonly context: QuorumContext;
   readonly work = new RunningWork();
   readonly shutdown: Shutdown;
-  /** The runs of `runOnce` jobs whose callback is running, with or without its lock. */
-  readonly runningJobs = new Set<string>();
+  /** Returns the runs of `runOnce` jobs whose callback is running in this process, with or without its lock. */
+  readonly getRunningJobs: () => Set<string>;
   /** When the running cleanup of unused jobs began on each instance, on the monotonic clock. */
   readonly jobCleanupStartsMs = new Map<number, number>();
   readonly #services: SharedServices;
@@ -55,12 +58,15 @@ export class QuorumLocks {
     instances: readonly Instance[],
     options: RedlockOptions = {},
     without: Partial<Safeguards> = {},
-    profile: Partial<ApiProfile> = {},
+    givenProfile: Partial<ApiProfile> = {},
   ) {
+    const [host, profile] = [resolveHost(options.world), resolveProfile(givenProfile)];
+    // `restart: 'nothing'` already accepts two holders after data loss.
+    const checklist = options.restart === 'nothing' ? undefined : { api: profile.api, seemsProduction };
     const context = buildContext(
       instances,
       options,
-      { profile: resolveProfile(profile), without, holdsLocks: () => this.work.lockCount > 0 },
+      { host, profile, checklist, without, holdsLocks: () => this.work.lockCount > 0 },
       {
         onReconnect: (instance) => this.#onReconnect(instance),
         onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
@@ -69,6 +75,7 @@ export class QuorumLocks {
       },
     );
     this.context = context;
+    this.getRunningJobs = createPerProcess(host, () => new Set());
     for (const instance of instances) instance.onClosed?.(this.#onClientClosed);
     this.#services = {
       context,

@@ -58,7 +58,6 @@ const SAFEGUARD_NAMES = optionNames<Safeguards & ClientOverrides>({
   protectedTtlMs: true,
   overlapMs: true,
   reasserts: true,
-  comparesServersInSimulations: true,
   scripts: true,
   limits: true,
   slots: true,

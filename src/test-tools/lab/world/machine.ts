@@ -5,7 +5,9 @@
  */
 
 import { US_PER_MS } from '../../../base/clock/time-units.ts';
+import { HOST_KEY, type Host } from '../../../base/host/host.ts';
 import { randomHex, type Timer, type World } from '../../../base/world.ts';
+import { VIRTUAL_HOST } from '../../simulation/virtual-host.ts';
 import { DriftingClock } from './drifting-clock.ts';
 import type { ScheduledEvent } from './event-queue.ts';
 import type { SeededRandom } from './random.ts';
@@ -48,6 +50,8 @@ export interface MachineTimer extends Timer {
 }
 
 const NO_TIMER: MachineTimer = { cancel: () => {}, ref: () => {}, unref: () => {} };
+/** A machine has no environment variables, even if a test runs the simulation. */
+export const MACHINE_HOST: Partial<Host> = { ...VIRTUAL_HOST, listNewServerFlags: () => [] };
 
 interface PendingTimer {
   readonly dueAtMonotonicUs: number;
@@ -60,7 +64,8 @@ type State = 'running' | 'paused' | 'dead';
 
 export class Machine implements World, EventOwner {
   readonly name: string;
-  readonly isSimulated = true;
+  /** @internal */
+  readonly [HOST_KEY] = MACHINE_HOST;
   readonly #timeline: Timeline;
   readonly #random: SeededRandom;
   readonly #wall: DriftingClock;

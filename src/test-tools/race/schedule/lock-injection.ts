@@ -3,7 +3,7 @@
  *
  * No time passes in a loss. The operation that the holder has issued still runs, so it loses its lock after any check.
  */
-import type { ObservedLock } from '../../../base/debug/observer.ts';
+import type { HeldLock } from '../../../locks/redlock/hold/held-lock.ts';
 import { type KeyLocation, resourceName } from '../redis/server.ts';
 import type { Actor, Footprint } from '../runtime/actor.ts';
 import type { Gap } from '../runtime/gap.ts';
@@ -77,7 +77,7 @@ export function expireKey({ runtime: { locks }, host }: Sandbox, location: KeyLo
  * Lets even the release of a lost lock succeed, as it does on a master that has been replaced. A holder that reports no
  * error must have done its work, which reveals a write that its successor has overwritten.
  */
-function concealLoss(lock: ObservedLock): void {
+function concealLoss(lock: HeldLock): void {
   const release = lock.release.bind(lock);
   lock.release = async () => ({ ...(await release()), wasHeld: true });
   lock.leaveLocalQueue();

@@ -9,7 +9,7 @@
  * - After a takeover, a release runs as early as it can, and an acquisition right before its caller's next step. That only
  *   shortens the time for which a lock is held, so it is off once a step could tell, or if callers share variables.
  */
-import type { ObservedLock } from '../../../base/debug/observer.ts';
+import type { HeldLock } from '../../../locks/redlock/hold/held-lock.ts';
 import { ALL_KEYS_RESOURCE } from '../redis/server.ts';
 import { type Actor, isSameRelease, type Operation, type Step } from '../runtime/actor.ts';
 import type { ClientGrant, Grant } from '../runtime/granted-locks.ts';
@@ -179,7 +179,7 @@ function isSilent(grant: Grant): grant is ClientGrant {
   return !lock.announcesLoss && request !== undefined && request.retryPolicy === undefined;
 }
 
-function watchChecks(lock: ObservedLock, onCheck: () => void): void {
+function watchChecks(lock: HeldLock, onCheck: () => void): void {
   const get = () => {
     onCheck();
     return Reflect.get(Object.getPrototypeOf(lock), 'remainingMs', lock);

@@ -2,6 +2,8 @@
  * A running client process: the real lock client, with its promises and timers, on a virtual clock. It takes one input at
  * a time and runs until it has nothing left to do.
  */
+
+import { HOST_KEY } from '../../../../src/base/host/host.ts';
 import type { Timer, World } from '../../../../src/base/world.ts';
 import { slotOf } from '../../../../src/client/hash-slot.ts';
 import type { Instance } from '../../../../src/client/instance.ts';
@@ -9,6 +11,7 @@ import { createEvaluateOnDisk, withSingleConnection } from '../../../../src/clie
 import { FAILOVER_OVERLAP_MS } from '../../../../src/locks/redlock/core/restart-check.ts';
 import type { Safeguards } from '../../../../src/locks/redlock/voting/safeguards.ts';
 import type { RedlockOptions } from '../../../../src/redlock.ts';
+import { MACHINE_HOST } from '../../../../src/test-tools/lab/world/machine.ts';
 import { tagReply, takesTag } from '../../../support/redlock/reply-tag.ts';
 import { ClientMonitor } from '../../invariant/client.ts';
 import type { Application, Clock } from './application.ts';
@@ -35,6 +38,8 @@ export interface ProcessSetup {
   readonly isCluster: boolean;
   /** The rate of the process's clocks. */
   readonly rate: number;
+  /** See `Deployment.comparesLists`. */
+  readonly comparesLists?: boolean;
   readonly options: RedlockOptions;
   readonly safeguards: Partial<Omit<Safeguards, 'scripts'>>;
 }
@@ -265,11 +270,13 @@ export class RunningProcess {
   }
 
   #world(): World {
-    const { rate, index } = this.#setup;
+    const { rate, index, comparesLists = false } = this.#setup;
     const monotonicMs = () => this.#monotonicMs();
     const nowMs = () => EPOCH_MS + Math.floor((this.nowMs - this.#hiddenMs.wall) * rate);
+    const host = { ...MACHINE_HOST, mayMixServerLists: () => comparesLists };
     return {
-      isSimulated: true,
+      // The last release's client reads `isSimulated`.
+      ...{ [HOST_KEY]: host, isSimulated: true },
       nowMs,
       nowMicros: () => 1_000 * nowMs() + index,
       monotonicMs,

@@ -1,10 +1,12 @@
 /** A lock's listeners and background work see the AsyncLocalStorage of the call that acquired it, and never another's. */
+
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import { once } from 'node:events';
 import { expect, it, onTestFinished } from 'vitest';
 import { toInstance } from '../../../../src/client/lock/to-instance.ts';
 import { Engine } from '../../../../src/index.ts';
 import { EndOfTickQueue } from '../../../../src/locks/redlock/scheduling/end-of-tick-queue.ts';
+import { resolveHost } from '../../../../src/locks/redlock/wiring/host.ts';
 import DropIn from '../../../../src/node-redlock.ts';
 import { type LockEvent, Redlock } from '../../../../src/redlock.ts';
 import { advanceTime, createTrueClock } from '../../../support/redlock/quorum.ts';
@@ -111,7 +113,7 @@ it('a client that is looked up in the async context receives batches, renewals a
 
 it('each callback at the end of a tick runs in the context in which it was added', async () => {
   const { storage, forEachRequest } = setUp();
-  const queue = new EndOfTickQueue();
+  const queue = new EndOfTickQueue(resolveHost());
   expect(
     await forEachRequest(() => new Promise((resolve) => queue.add(() => resolve(storage.getStore())))),
   ).toEqual(NAMES);

@@ -1,6 +1,8 @@
 /** Each letter is a server, and a capital letter is another host name for it. A digit is the `quorum` option. */
+
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { HOST_KEY } from '../../../../src/base/host/host.ts';
 import DropIn from '../../../../src/node-redlock.ts';
 import {
   type Lock,
@@ -9,6 +11,7 @@ import {
   Redlock,
   type RedlockOptions,
 } from '../../../../src/redlock.ts';
+import { MACHINE_HOST } from '../../../../src/test-tools/lab/world/machine.ts';
 import { type Node, quorumFixture } from '../../../support/redlock/quorum.ts';
 import { captureWarnings } from '../../../support/warnings.ts';
 import { runParameters } from '../../deployment.ts';
@@ -541,7 +544,7 @@ describe('the comparison', () => {
 
   it('sends nothing in a simulation, whose replay codes depend on every request', async () => {
     const { clock, start, use, count } = fixture();
-    Object.assign(clock, { isSimulated: true });
+    Object.assign(clock, { [HOST_KEY]: MACHINE_HOST });
     await use([start('abc')]);
     expect(count('identify')).toBe(0);
   });

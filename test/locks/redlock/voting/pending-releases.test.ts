@@ -7,6 +7,7 @@ import { keysOf } from '../../../../src/locks/redlock/message/key.ts';
 import { resolveProfile } from '../../../../src/locks/redlock/voting/api-profile.ts';
 import { PendingReleases } from '../../../../src/locks/redlock/voting/pending-releases.ts';
 import { buildContext } from '../../../../src/locks/redlock/voting/quorum-context.ts';
+import { resolveHost } from '../../../../src/locks/redlock/wiring/host.ts';
 
 const INSTANCE_TIMEOUT_MS = 100;
 
@@ -16,7 +17,7 @@ function startRelease({ wasAcquireResent = false } = {}) {
   const context = buildContext(
     [{ name: 'instance', evaluate: () => new Promise(() => {}) }],
     { world, instanceTimeoutMs: INSTANCE_TIMEOUT_MS },
-    { profile: resolveProfile({}), without: {} },
+    { host: resolveHost(), profile: resolveProfile({}), without: {} },
     { onReconnect: () => {}, onGracePeriod: () => {} },
   );
   const send = vi.spyOn(context.batchers[0]!, 'send').mockImplementation(() => {});

@@ -16,6 +16,7 @@ import { acquireRequest, parseGrant } from '../../../../src/locks/redlock/script
 import { resolveProfile } from '../../../../src/locks/redlock/voting/api-profile.ts';
 import { buildContext } from '../../../../src/locks/redlock/voting/quorum-context.ts';
 import { RoundRunner } from '../../../../src/locks/redlock/voting/round-runner.ts';
+import { resolveHost } from '../../../../src/locks/redlock/wiring/host.ts';
 import { tagReply } from '../../../support/redlock/reply-tag.ts';
 
 const INSTANCES = 5;
@@ -37,7 +38,7 @@ async function openRunner(instancesToAsk: readonly number[]) {
   const context = buildContext(
     instances,
     { world: new ManualWorld(), clockRateBound: 0 },
-    { profile: resolveProfile({}), without: {} },
+    { host: resolveHost(), profile: resolveProfile({}), without: {} },
     { onReconnect: () => {}, onGracePeriod: () => {} },
   );
   const claim = { resources: [keysOf('lock:', 'a')], value: 'me' as NewValue };

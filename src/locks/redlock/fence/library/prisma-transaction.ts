@@ -7,7 +7,7 @@
  * Prisma releases its connections by itself, so a MySQL session can't be sealed. Instead, operations run one at a time, and each
  * that may have ended the transaction is followed by a check.
  */
-import { runOutsideSchedule } from '../../../../base/debug/observer.ts';
+import type { Host } from '../../../../base/host/host.ts';
 import type { Timer, World } from '../../../../base/world.ts';
 import type { Scopes } from '../../scheduling/scopes.ts';
 import { MYSQL_SQL } from '../transaction/dialect.ts';
@@ -50,6 +50,7 @@ interface PrismaContext {
   readonly senders: Scopes<Sender>;
   readonly isMysql: boolean;
   readonly world: World;
+  readonly host: Host;
 }
 
 /** The longest delay of a timer. */
@@ -119,7 +120,7 @@ export class PrismaTransaction {
 
   async #isOutsideTransaction(): Promise<boolean> {
     const [result] = await Promise.allSettled([
-      runOutsideSchedule(() => this.#sendCheck(MYSQL_SQL.rejectTransaction)),
+      this.#context.host.runCheck(() => this.#sendCheck(MYSQL_SQL.rejectTransaction)),
     ]);
     return result.status === 'fulfilled';
   }

@@ -1,6 +1,8 @@
 /** The fence for Prisma. */
+
 import { RealWorld } from '../../../../base/world.ts';
 import { Scopes } from '../../scheduling/scopes.ts';
+import { resolveHost } from '../../wiring/host.ts';
 import { TransactionFence } from '../transaction/transaction-fence.ts';
 import { type OrmFenceOptions, parseOrmOptions } from './option.ts';
 import {
@@ -36,7 +38,13 @@ export function prismaFence(prisma: unknown, options: OrmFenceOptions): unknown 
   );
   assertNoQueryTimeout(client);
   const senders = new Scopes<Sender>();
-  const context = { client, senders, isMysql: settings.dialect === 'mysql', world: new RealWorld() };
+  const context = {
+    client,
+    senders,
+    isMysql: settings.dialect === 'mysql',
+    world: new RealWorld(),
+    host: resolveHost(),
+  };
   return new TransactionFence<Queryable, PrismaConfig>({
     ...settings,
     query: (sql, tx) =>

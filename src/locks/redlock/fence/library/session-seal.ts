@@ -8,11 +8,12 @@
  * An adapter may only seal a connection that it holds until it has lifted the seal or closed the connection. Otherwise the next
  * user's writes would be lost.
  */
-import { runOutsideSchedule } from '../../../../base/debug/observer.ts';
+import { resolveHost } from '../../wiring/host.ts';
 
 type Send = (sql: string) => unknown;
 
 export class SessionSeal {
+  readonly #host = resolveHost();
   /** MariaDB before 11.1 only knows the second name, and MySQL only the first. */
   #variable: 'transaction_read_only' | 'tx_read_only' | undefined;
 
@@ -40,7 +41,7 @@ export class SessionSeal {
         ? ['SET SESSION TRANSACTION READ WRITE', 'SET autocommit = 1']
         : [`SET SESSION autocommit = 1, SESSION ${this.#variable} = 0`];
     try {
-      for (const sql of statements) await runOutsideSchedule(async () => send(sql));
+      for (const sql of statements) await this.#host.runCheck(async () => send(sql));
       return true;
     } catch {
       return false;

@@ -1,11 +1,10 @@
 /** Writes a holder's marks, and replaces those from another token counter. */
+
 import { AsyncResource } from 'node:async_hooks';
 import { createHash } from 'node:crypto';
+import type { Host } from '../../../../base/host/host.ts';
 import { warnOnce } from '../../../../base/input/warning.ts';
-import type { World } from '../../../../base/world.ts';
 import type { LockHandle } from '../../hold/lock-view.ts';
-import { isSimulation } from '../../scheduling/async-context.ts';
-import { isKnownLost } from '../diagnosis.ts';
 import type { StoredMark } from './dialect.ts';
 import { createStaleToken, type Holder } from './fenced-holder.ts';
 import type { MarkTable } from './mark-table.ts';
@@ -39,22 +38,21 @@ type CallEntries = Map<string, CallEntry>;
 export class MarkWriter<Tx> {
   readonly #table: MarkTable<Tx>;
   readonly #pending: PendingStatements;
-  readonly #world: World;
+  readonly #host: Host;
   /** For each lock, the entries of the calls that share it. */
   readonly #callEntries = new WeakMap<object, Map<LockHandle, CallEntries>>();
 
-  constructor(table: MarkTable<Tx>, pending: PendingStatements, world: World) {
+  constructor(table: MarkTable<Tx>, pending: PendingStatements, host: Host) {
     this.#table = table;
     this.#pending = pending;
-    this.#world = world;
+    this.#host = host;
   }
 
   /** @throws StaleToken if the holder has lost its lock, or is a nested call whose caller has lost its entry */
   async write(holder: Holder): Promise<readonly MarkBatch[]> {
     const { resources, handle } = holder;
     const callers = handle?.isNested === true ? this.#listCallers(handle) : [];
-    // The race explorer's replay codes contain one step for each name.
-    const isBatched = resources.length > MAX_UNBATCHED_NAMES && !isSimulation(this.#world);
+    const isBatched = resources.length > MAX_UNBATCHED_NAMES && this.#host.allowsBatchedMarks();
     const batches: MarkBatch[] = [];
     for (const batch of isBatched ? [resources] : resources.map((resource) => [resource]))
       batches.push(await this.#writeBatch(holder, batch));
@@ -126,7 +124,7 @@ export class MarkWriter<Tx> {
     if (foreign.length === 0) return found;
 
     // If the lock is still held now, the marks that were there before can't be a later holder's.
-    if (isKnownLost(holder) || !(await holder.confirm()))
+    if (this.#host.hasRemovedLock(value) || !(await holder.confirm()))
       throw createStaleToken(holder, foreign[0]!.resource);
     const marks = await upsert(foreign.map(({ entry }) => entry));
     const refused = marks.find(isForeign);

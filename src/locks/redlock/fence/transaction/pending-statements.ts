@@ -5,11 +5,10 @@
  *
  * Callers poll their lock instead of listening to its signal, because a signal makes a lock send requests in the background.
  */
+import { createPerProcess, type Host } from '../../../../base/host/host.ts';
 import { isThenable } from '../../../../base/input/value-kind.ts';
-import { warnOnce } from '../../../../base/input/warning.ts';
 import { isCloudflareWorker } from '../../../../base/platform/runtime.ts';
 import type { World } from '../../../../base/world.ts';
-import { isSimulation } from '../../scheduling/async-context.ts';
 import { sleep } from '../../scheduling/sleep.ts';
 import { createStaleToken, type Holder } from './fenced-holder.ts';
 import type { MaybeAsync } from './maybe-async.ts';
@@ -26,64 +25,67 @@ interface Statement {
   readonly resources: readonly string[];
 }
 
+type StatementsByResource = Map<string, Set<Statement>>;
+
 export class PendingStatements {
   readonly #world: World;
-  readonly #byResource = new Map<string, Set<Statement>>();
+  readonly #host: Host;
+  readonly #getPending: () => StatementsByResource;
 
-  constructor(world: World) {
+  constructor(world: World, host: Host) {
     this.#world = world;
+    this.#host = host;
+    this.#getPending = createPerProcess(host, () => new Map());
   }
 
   /** Calls `send`, and waits for its result. @throws StaleToken if the lock's signal aborts first */
   async run<T>(statement: Statement, send: () => MaybeAsync<T>): Promise<T> {
-    // The race explorer holds statements back on purpose, and timers would change its schedules.
-    if (isSimulation(this.#world)) return send();
-    while (statement.resources.some((resource) => this.#isBlocked(resource))) {
+    const pending = this.#getPending();
+    while (statement.resources.some((resource) => isBlocked(pending.get(resource)))) {
       await sleep(this.#world, POLL_INTERVAL_MS);
       if (hasGivenUp(statement.holder)) throw createGivenUpError(statement.holder);
     }
     const reply = send();
-    return isThenable(reply) ? this.#watch(statement, reply) : reply;
+    return isThenable(reply) ? this.#watch(statement, reply, pending) : reply;
   }
 
-  #isBlocked(resource: string): boolean {
-    const pending = [...(this.#byResource.get(resource) ?? [])];
-    return pending.filter(({ holder }) => !holder.isHeld()).length >= MAX_ABANDONED_PER_NAME;
-  }
-
-  #watch<T>(statement: Statement, reply: PromiseLike<T>): Promise<T> {
+  #watch<T>(statement: Statement, reply: PromiseLike<T>, pending: StatementsByResource): Promise<T> {
     const { holder } = statement;
-    this.#add(statement);
+    add(pending, statement);
     return new Promise((resolve, reject) => {
       let polls = 0;
       const poll = () => {
-        if (++polls === POLLS_BEFORE_WARNING) warnOfBlockedEnter(holder);
+        if (++polls === POLLS_BEFORE_WARNING) warnOfBlockedEnter(this.#host, holder);
         const isAbandoned = hasGivenUp(holder);
         if (isAbandoned) reject(createGivenUpError(holder));
         if (!isAbandoned || polls < POLLS_BEFORE_WARNING)
-          timer = this.#world.setTimer(poll, POLL_INTERVAL_MS);
+          timer = this.#host.setWatchdog(poll, POLL_INTERVAL_MS);
       };
-      let timer = this.#world.setTimer(poll, POLL_INTERVAL_MS);
+      let timer = this.#host.setWatchdog(poll, POLL_INTERVAL_MS);
       reply.then(resolve, reject).then(() => {
         timer.cancel();
-        this.#remove(statement);
+        remove(pending, statement);
       });
     });
   }
+}
 
-  #add(statement: Statement): void {
-    // On Workers, a connection closes with its request, and the statement's promise then never settles.
-    if (isCloudflareWorker()) return;
-    for (const resource of statement.resources)
-      this.#byResource.set(resource, (this.#byResource.get(resource) ?? new Set<Statement>()).add(statement));
-  }
+function isBlocked(statements: Iterable<Statement> = []): boolean {
+  return [...statements].filter(({ holder }) => !holder.isHeld()).length >= MAX_ABANDONED_PER_NAME;
+}
 
-  #remove(statement: Statement): void {
-    for (const resource of statement.resources) {
-      const pending = this.#byResource.get(resource);
-      pending?.delete(statement);
-      if (pending?.size === 0) this.#byResource.delete(resource);
-    }
+function add(pending: StatementsByResource, statement: Statement): void {
+  // On Workers, a connection closes with its request, and the statement's promise then never settles.
+  if (isCloudflareWorker()) return;
+  for (const resource of statement.resources)
+    pending.set(resource, (pending.get(resource) ?? new Set<Statement>()).add(statement));
+}
+
+function remove(pending: StatementsByResource, statement: Statement): void {
+  for (const resource of statement.resources) {
+    const statements = pending.get(resource);
+    statements?.delete(statement);
+    if (statements?.size === 0) pending.delete(resource);
   }
 }
 
@@ -96,8 +98,8 @@ function createGivenUpError(holder: Holder): Error {
   return createStaleToken(holder, holder.resources.join(', '), detail);
 }
 
-function warnOfBlockedEnter({ resources }: Holder): void {
-  warnOnce(
+function warnOfBlockedEnter(host: Host, { resources }: Holder): void {
+  host.warnOnce(
     'TIDELOCK_FENCE',
     `The fence has waited ${(POLLS_BEFORE_WARNING * POLL_INTERVAL_MS) / 1_000} s for the database to let a holder enter. Redis is not the cause: ` +
       "an earlier holder's transaction may still be open, or your connection pool may be exhausted. " +

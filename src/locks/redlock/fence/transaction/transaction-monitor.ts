@@ -2,7 +2,7 @@
  * Finds out whether a transaction is still the one that locked the fence's rows. `COMMIT` doesn't tell: it succeeds after
  * PostgreSQL has aborted the transaction, and after a deadlock or an implicit commit has ended it on MySQL.
  */
-import { runOutsideSchedule } from '../../../../base/debug/observer.ts';
+import type { Host } from '../../../../base/host/host.ts';
 import { walkCauseChain } from '../../failure/cause-chain.ts';
 import { COMMON_SQL, DIALECTS, MYSQL_SQL } from './dialect.ts';
 import { type MarkTable, parseRows } from './mark-table.ts';
@@ -28,12 +28,16 @@ interface MysqlSetup {
   readonly seal: Adapter<unknown>['seal'];
 }
 
-export function createMonitor<Tx>(table: MarkTable<Tx>, setup: MysqlSetup): TransactionMonitor<Tx> {
-  if (table.dialectName === 'mysql') return createMysqlMonitor(table, setup);
+export function createMonitor<Tx>(
+  table: MarkTable<Tx>,
+  host: Host,
+  setup: MysqlSetup,
+): TransactionMonitor<Tx> {
+  if (table.dialectName === 'mysql') return createMysqlMonitor(table, host, setup);
   const { selectIfOpen } = DIALECTS[table.dialectName];
   const isOpen = (tx: Tx) =>
     selectIfOpen === undefined ||
-    runOutsideSchedule(() => andThen(table.send(selectIfOpen, tx), (result) => parseRows(result).length > 0));
+    host.runCheck(() => andThen(table.send(selectIfOpen, tx), (result) => parseRows(result).length > 0));
   return {
     detectsEarlyEnd: selectIfOpen !== undefined,
     start: (_, alongside) => alongside(),
@@ -57,10 +61,11 @@ export function supportsSavepoints<Tx>(table: MarkTable<Tx>, tx: Tx): MaybeAsync
  */
 function createMysqlMonitor<Tx>(
   table: MarkTable<Tx>,
+  host: Host,
   { hasSavepoints, seal }: MysqlSetup,
 ): TransactionMonitor<Tx> {
   const usesSavepoint = hasSavepoints || seal !== undefined;
-  const accepts = (sql: string, tx: Tx) => runOutsideSchedule(() => table.accepts(sql, tx));
+  const accepts = (sql: string, tx: Tx) => host.runCheck(() => table.accepts(sql, tx));
   const isOpen = async (tx: Tx) => {
     const isIntact = usesSavepoint
       ? await accepts(MYSQL_SQL.releaseSavepoint, tx)
@@ -76,7 +81,7 @@ function createMysqlMonitor<Tx>(
     async start(tx, alongside) {
       // A driver that pipelines sends all of this in one round trip. Nothing may still be running when a failure is thrown.
       const [prepared, result] = await Promise.allSettled([
-        runOutsideSchedule(async () => prepare((sql) => table.send(sql, tx))),
+        host.runCheck(async () => prepare((sql) => table.send(sql, tx))),
         (async () => alongside())(),
       ]);
       if (result.status === 'rejected') throw result.reason;
