@@ -17,7 +17,7 @@ export interface RestartPolicy {
   readonly isOnlyInstance: boolean;
   /** See the option `quarantineNewServers`. */
   readonly quarantinesNewServers: boolean;
-  /** Whether that is only the default, under which some servers wait less or not at all (instance/environment.ts). */
+  /** Whether that is only the default, under which some servers wait less or not at all (wiring/environment.ts). */
   readonly hasShortcuts: boolean;
 }
 

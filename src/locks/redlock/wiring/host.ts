@@ -4,7 +4,7 @@ import { type AsyncContext, findInstalledHost, HOST_KEY, type Host } from '../..
 import { warn, warnOnce } from '../../../base/input/warning.ts';
 import { isCloudflareWorker } from '../../../base/platform/runtime.ts';
 import { RealWorld, type World } from '../../../base/world.ts';
-import { listNewServerFlags } from '../instance/environment.ts';
+import { listNewServerFlags } from './environment.ts';
 
 const UNCHANGED: AsyncContext = { runInAsyncScope: (callback) => callback() };
 

@@ -13,7 +13,6 @@ import type { Quorum } from '../core/quorum.ts';
 import { ignoreContention } from '../error.ts';
 import type { HeldLock } from '../hold/held-lock.ts';
 import { parseTicket } from '../hold/ticket.ts';
-import { seemsProduction } from '../instance/environment.ts';
 import { permitKeysOf, type ResourceKeys } from '../message/key.ts';
 import type { LockOptions, RedlockOptions } from '../option.ts';
 import { parseHandOver } from '../script/wait.ts';
@@ -31,6 +30,7 @@ import { passOn } from '../wait/pass-on.ts';
 import { waitOutPrecautions } from '../wait/precaution.ts';
 import { ReleaseFeed } from '../wait/release-feed.ts';
 import { UnreleasedLocks } from '../wait/unreleased-locks.ts';
+import { seemsProduction } from './environment.ts';
 import { resolveHost } from './host.ts';
 
 /** The result of `tryUsing` and `runOnce`: whether the callback ran, and if so, what it returned. */
