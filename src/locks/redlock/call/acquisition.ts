@@ -94,7 +94,11 @@ async function runRound(caller: Caller, kind: LockKind): Promise<RoundRunner> {
   const maxReplyWaitMs = caller.remainingReplyWaitMs(caller.unansweredSinceMs);
   const value = context.values.next(label);
   const runner = kind.createRound(value, { minValidityMs, cancellation, maxReplyWaitMs });
-  const describe = () => ({ outcome: runner.round.phase, attempt: caller.attempts + 1, token: runner.token });
+  const describe = () => ({
+    outcome: runner.ballot.phase,
+    attempt: caller.attempts + 1,
+    token: runner.token,
+  });
   const decided = context.reporter.span({ operation: 'round', resources, describe }, () => runner.run());
   kind.afterRequest?.(value);
   await decided;

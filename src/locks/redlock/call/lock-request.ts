@@ -1,4 +1,5 @@
 /** Validates the arguments of a lock call, and chooses the kind of lock from them. */
+
 import type { AsyncContext } from '../../../base/host/host.ts';
 import { slotOf } from '../../../client/hash-slot.ts';
 import type { TransferTicket } from '../hold/ticket.ts';
@@ -7,7 +8,8 @@ import { ExclusiveKind } from '../kind/exclusive.ts';
 import { FairKind } from '../kind/fair.ts';
 import type { LockKind } from '../kind/lock-kind.ts';
 import { MultiResourceKind } from '../kind/multi-resource.ts';
-import { ReaderAllowance, ReadLockKind } from '../kind/read-lock.ts';
+import { ReadLockKind } from '../kind/read-lock.ts';
+import { ReaderAllowance } from '../kind/reader-allowance.ts';
 import { type PermitHints, Permits } from '../kind/semaphore/permits.ts';
 import { SemaphoreKind } from '../kind/semaphore/semaphore.ts';
 import { SharedStates } from '../kind/shared-state.ts';

@@ -152,10 +152,14 @@ export class Ballot {
     );
   }
 
-  /** Lets the reducer take over, if it hasn't yet, and returns its state. */
-  startReducer(): Round {
-    if (this.#tally instanceof EqualGrants) this.#tally = this.#tally.replayInto(this.#createRound());
-    return this.#tally;
+  /** The reducer's state after the votes so far. */
+  get round(): Round {
+    return this.#tally instanceof EqualGrants ? this.#tally.replayInto(this.#createRound()) : this.#tally;
+  }
+
+  /** Lets the reducer count all further votes. */
+  startReducer(): void {
+    this.#tally = this.round;
   }
 
   countVote(instance: number, vote: Vote): readonly RoundEffect[] {
@@ -178,7 +182,7 @@ export class Ballot {
 
   /** Applies an event. Only votes can win a round, and those come through `countVote` and `countTokenRaiseVote`. */
   step(event: RoundEvent): readonly RoundEffect[] {
-    const [round, effects] = stepRound(this.startReducer(), event);
+    const [round, effects] = stepRound(this.round, event);
     this.#tally = round;
     if (effects[0]?.kind === 'decide') this.tookMs = this.elapsedMs;
     return effects;
@@ -200,7 +204,7 @@ export class Ballot {
     grants: ReadonlyMap<number, HandOver>,
     permit?: Pick<Claim, 'resources' | 'slot'>,
   ): Ballot | undefined {
-    const round = this.startReducer();
+    const { round } = this;
     const { instanceStates } = round;
     const own = [...grants].filter(
       ([, { value, token, slot }]) => value === this.claim.value && slot === permit?.slot && token > 0,

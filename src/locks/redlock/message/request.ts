@@ -55,7 +55,7 @@ export interface NewClaim extends Claim {
   readonly value: NewValue;
 }
 
-type KeyName = 'lock' | 'counter' | 'tombstone' | 'queue' | 'confirmed';
+type KeyName = 'lock' | 'counter' | 'tombstone' | 'sender_tombstone' | 'queue' | 'confirmed';
 
 /** Lists the named keys of each resource, one resource after another. Only a tombstone depends on the value. */
 export function encodeKeys(
@@ -72,7 +72,7 @@ export function encodeKeys(
 function selectKey(name: KeyName, resource: ResourceKeys, value: string): string {
   if (name === 'lock') return resource.lock;
   if (name === 'counter') return resource.tokenCounter;
-  if (name === 'tombstone') return resource.tombstonePrefix + nameOf(value);
+  if (name === 'tombstone' || name === 'sender_tombstone') return resource.tombstonePrefix + nameOf(value);
   return name === 'queue' ? resource.queue : confirmedTokenKey(resource);
 }
 

@@ -58,7 +58,7 @@ function adopt(
     script: ADOPT,
     keys: [
       ...encodeKeys(ADOPT.keys, resources, value),
-      ...encodeKeys(['tombstone'], resources, sender.value),
+      ...encodeKeys(ADOPT.lastKeys, resources, sender.value),
     ],
     args: encodeArgs(ADOPT.args, { ...terms, sender: sender.value, sender_token: sender.token }),
   };

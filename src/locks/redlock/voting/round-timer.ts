@@ -88,6 +88,8 @@ export class RoundTimer implements TimedOperation {
   }
 
   onDue(): void {
+    // From now on, any vote may leave the round waiting for unresponsive instances alone.
+    this.#runner.ballot.startReducer();
     if (hasSpares(this.#runner.round)) this.#runner.step({ kind: 'ask-spares' });
     else if (this.#isWorthWaiting()) this.#keepWaiting();
     else this.#timeOut();
