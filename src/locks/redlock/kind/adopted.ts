@@ -7,7 +7,7 @@
 import { recoveryReadCountOf } from '../core/quorum.ts';
 import { LockLost, type Verdict } from '../error.ts';
 import type { TransferTicket } from '../hold/ticket.ts';
-import { markPermitValue, type NewValue } from '../message/lock-value.ts';
+import type { NewValue } from '../message/lock-value.ts';
 import { adoptRequest, undoAdoptionRequest } from '../script/adopt.ts';
 import type { Caller } from '../wait/caller.ts';
 import { ExclusiveKind, type RoundRequest } from './exclusive.ts';
@@ -40,7 +40,7 @@ export class AdoptedKind extends ExclusiveKind {
     const claim = {
       resources: this.caller.keys,
       value,
-      ...(slot !== undefined && { value: markPermitValue(value), slot }),
+      ...(slot !== undefined && { slot }),
     };
     const adoption = { ttlMs, tombstoneMs, sender: this.#transferTicket };
     return {

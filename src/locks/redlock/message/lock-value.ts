@@ -67,6 +67,7 @@ export function sequenceNumberOf(value: string): number {
   return Number(/(?<!\d)(\d+)[~@]/.exec(value)?.[1]);
 }
 
+/** 0.17 puts a `p` before the number of a permit's value. */
 const SINGLE_SERVER_VALUE_PATTERN = new RegExp(String.raw`^r?[0-9a-f]{${2 * CLIENT_ID_BYTES}}-p?0\d+[~@]`);
 
 /** Whether a value comes from a client with only one server. */
@@ -78,11 +79,6 @@ export function isSingleServerValue(value: string): boolean {
 export function nameOf(value: string): string {
   const labelAt = value.indexOf('@');
   return labelAt < 0 ? value : value.slice(0, labelAt);
-}
-
-/** Marks the value of a request for a permit, with a `p` before its number. The previous release's scan.lua looks for it. */
-export function markPermitValue(value: NewValue): NewValue {
-  return value.replace('-', '-p') as NewValue;
 }
 
 /**

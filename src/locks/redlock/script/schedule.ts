@@ -36,7 +36,7 @@ export interface ScheduleReading {
   readonly dueAtMs: number;
   /** The due time that a new run would store, or 0 if the job isn't due. */
   readonly nextDueAtMs: number;
-  /** Whether `attempt` was stored with this due time. Up to 0.16, clients advance the schedule without recording their run. */
+  /** Whether `attempt` was stored with this due time. It wasn't if the period has been shortened since, or in data of 0.16. */
   readonly isCurrent: boolean;
   /** The hash fields of the last attempt, if there is one. */
   readonly attempt: readonly string[];
