@@ -101,10 +101,12 @@ const CALLERS = 4;
 /** A walk ends once it has this many overlaps. */
 const WANTED_OVERLAPS = 4;
 const MAX_FAULTS = 200;
+/** The length of a walk that should have no overlap. Without backups, nearly every eviction would lose a lock. */
+const HARMLESS_FAULTS = 25;
 /** A failover can bring a released lock back, which must expire before the next fault. */
 const TTL_MS = 500;
 
-async function walk(service: Service, kind: Kind, fault: Fault) {
+async function walk(service: Service, kind: Kind, fault: Fault, maxFaults = MAX_FAULTS) {
   const { clock } = service;
   const [sections, faultsAt, counted] = [[] as Section[], [] as number[], new Set<string>()];
   const onLoss = (event: unknown) => counted.add((event as LossEvent).value);
@@ -134,7 +136,7 @@ async function walk(service: Service, kind: Kind, fault: Fault) {
     for (const locks = service.pod(); !isOver; await pause(5, 80)) await call(locks, kind(caller));
   });
   const causeFaults = async () => {
-    while (faultsAt.length < MAX_FAULTS && countOverlaps(sections) < WANTED_OVERLAPS) {
+    while (faultsAt.length < maxFaults && countOverlaps(sections) < WANTED_OVERLAPS) {
       await pause(TTL_MS, 2 * TTL_MS);
       faultsAt.push(++time);
       const inside = sections.filter(({ leftAt, isReader }) => leftAt > time && !isReader);
@@ -197,7 +199,12 @@ describe('in a random walk of short sections', () => {
     'no holder of a $kind on $servers servers loses it while volatile-lru is turned on and off',
     async ({ kind, servers }) => {
       const cause = evictWith('volatile-lru');
-      const { sections, counted } = await walk(createService(servers), KINDS[kind]!, { cause });
+      const { sections, counted } = await walk(
+        createService(servers),
+        KINDS[kind]!,
+        { cause },
+        HARMLESS_FAULTS,
+      );
       const errors = sections.flatMap(({ error }) => error ?? []);
       expect([countOverlaps(sections), counted.size, errors]).toEqual([0, 0, []]);
     },
