@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
-import { LockValues, markPermitValue } from '../../../../src/locks/redlock/message/lock-value.ts';
+import { LockValues } from '../../../../src/locks/redlock/message/lock-value.ts';
 import { UnreleasedLocks } from '../../../../src/locks/redlock/wait/unreleased-locks.ts';
 import {
   advanceTime,
@@ -72,9 +72,7 @@ it('reports every added lock, and others only if they are older than an evicted 
   const capacity = 4;
   const world = Object.assign(new ManualWorld(), { randomName: () => 'pod-1' });
   const source = new LockValues(world, 'host-7:1');
-  const values = Array.from({ length: 12 }, (_, i) =>
-    i % 2 ? markPermitValue(source.next('job-9')) : source.next(''),
-  );
+  const values = Array.from({ length: 12 }, (_, i) => source.next(i % 2 ? 'job-9' : ''));
   await fc.assert(
     fc.property(fc.shuffledSubarray([...values.keys()]), (added) => {
       const locks = new UnreleasedLocks(capacity);
