@@ -5,7 +5,7 @@
 import type { Verdict } from '../error.ts';
 import type { GrantOwner } from '../instance/request-batcher.ts';
 import { type NewValue, toReservationValue } from '../message/lock-value.ts';
-import type { Claim, Request } from '../message/request.ts';
+import type { NewClaim, Request } from '../message/request.ts';
 import { type ReleaseAudience, releaseRequest } from '../script/release.ts';
 import { leaveQueueRequest, reservingPosition, waitRequest } from '../script/wait.ts';
 import { flushRequests } from '../voting/quorum-context.ts';
@@ -22,7 +22,7 @@ export class ReaderReservation {
   readonly #ticket: number;
   #refusalCount = 0;
   /** Set once the reader has joined the queue, on the instances where the writers wait. */
-  #queued: { readonly claim: Claim; readonly instances: readonly number[] } | undefined;
+  #queued: { readonly claim: NewClaim; readonly instances: readonly number[] } | undefined;
 
   constructor(caller: Caller) {
     this.#caller = caller;
@@ -57,7 +57,7 @@ export class ReaderReservation {
     this.#send((claim) => releaseRequest(claim, audience, RESERVATION_TTL_MS));
   }
 
-  #send(createRequest: (claim: Claim) => Request, owner?: GrantOwner): void {
+  #send(createRequest: (claim: NewClaim) => Request, owner?: GrantOwner): void {
     if (this.#queued === undefined) return;
     const request = createRequest(this.#queued.claim);
     for (const instance of this.#queued.instances)
