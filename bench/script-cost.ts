@@ -11,8 +11,8 @@ import {
   CallRecorder,
   type RecordedCall,
   type ReplayableCall,
-  replaceScriptRunner,
 } from '../src/embedded/engine/script/call-recorder.ts';
+import { setScriptObserver } from '../src/embedded/engine/script/lua-script-runner.ts';
 import {
   estimateTotalMs,
   type LineWork,
@@ -142,7 +142,7 @@ async function measureLibraries(): Promise<readonly Measurement[]> {
 async function recordCalls(workload: (port: number) => Promise<void>): Promise<readonly RecordedCall[]> {
   const calls: RecordedCall[] = [];
   const engine = new Engine();
-  replaceScriptRunner(engine.core, new CallRecorder((call) => calls.push(call)).scriptRunner(engine.core));
+  setScriptObserver(engine.core, new CallRecorder((call) => calls.push(call)).observe(engine.core));
   await workload((await engine.listen({ port: 0 })).port);
   await engine.close();
   return calls;

@@ -105,8 +105,6 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'base/package-loader/loader.cjs codeCache': 'what V8 compiled of them, which has no visible effect',
   'embedded/engine/compile-cache.ts sharedCompileCache': 'a cache with the same result for all engines',
   'embedded/network/command-names.ts nameTableCache': 'a cache with the same result for all engines',
-  'embedded/scripting/coverage/coverage-directory.ts ofProcess':
-    'the counts of the process, which have no effect on engines',
   'client/ioredis/evalsha-command.ts factoriesByCommandClass':
     'a cache with the same result for all clients of a class',
   'client/ioredis/expected-error.ts filtersByOptions':

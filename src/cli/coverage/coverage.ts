@@ -7,7 +7,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fromText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
-import type { COVERAGE_DIRECTORY_ENV } from '../../embedded/engine/option/coverage-option.ts';
 import type { ScriptCoverage } from '../../embedded/scripting/coverage/script-coverage.ts';
 import {
   countCoverage,
@@ -46,12 +45,6 @@ interface CoverageOptions extends ProjectFileOptions, TestServerOptions {
   readonly perFile?: boolean;
 }
 
-/**
- * The name of the environment variable, duplicated here because importing it would load the engine and delay the user's
- * command.
- */
-const COVERAGE_ENV_NAME: typeof COVERAGE_DIRECTORY_ENV = 'TIDELOCK_COVERAGE';
-
 /** c8's default for --check-coverage. */
 const DEFAULT_LINES_THRESHOLD = 90;
 
@@ -77,11 +70,7 @@ export async function runWithCoverage(command: readonly string[], options: Cover
   // Reading a large project takes seconds, so do it while the command runs.
   const project = createProjectReader(options);
   const run = { servers: options, onStart: project };
-  const { written: scripts, code } = await runAndCollectFiles<ScriptCoverage>(
-    command,
-    COVERAGE_ENV_NAME,
-    run,
-  );
+  const { written: scripts, code } = await runAndCollectFiles<ScriptCoverage>(command, 'coverage', run);
   process.exitCode = code;
   if (scripts.length === 0) console.error(explainNothingRan(options));
   // The command failed before it ran any script, so a report would be meaningless.

@@ -3,17 +3,11 @@
  */
 
 import { type ByteString, bytes, fromText, toBuffer } from '../../base/bytes.ts';
+import { isRunningUnderTool } from '../../base/debug/script-tool.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import { SYNCHRONOUS_PEER } from '../../embedded/core/client/session.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
-import { COVERAGE_DIRECTORY_ENV } from '../../embedded/engine/option/coverage-option.ts';
-import {
-  DEBUG_DIRECTORY_ENV,
-  FUZZ_DIRECTORY_ENV,
-  PORTABILITY_DIRECTORY_ENV,
-  PROFILE_DIRECTORY_ENV,
-} from '../../embedded/engine/script/instrumented-runner.ts';
 import { mapErrorLines } from '../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { formatReply, toResp2Reply } from '../../embedded/wire/format-reply.ts';
@@ -74,14 +68,7 @@ export async function runScript(
 
 /** Commands such as `tidelock coverage` set REDIS_URL themselves, and also see the scripts on the temporary server. */
 function mayExpectRedisUrl(): boolean {
-  const recorders = [
-    COVERAGE_DIRECTORY_ENV,
-    DEBUG_DIRECTORY_ENV,
-    FUZZ_DIRECTORY_ENV,
-    PORTABILITY_DIRECTORY_ENV,
-    PROFILE_DIRECTORY_ENV,
-  ];
-  return Boolean(process.env.REDIS_URL) && !recorders.some((name) => process.env[name]);
+  return Boolean(process.env.REDIS_URL) && !isRunningUnderTool();
 }
 
 function buildEvalRequest(script: ByteString, operands: readonly string[]): Request {

@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { Presets, SingleBar } from 'cli-progress';
 import { type ByteString, toText } from '../../base/bytes.ts';
+import { TOOL_VARIABLES } from '../../base/debug/script-tool.ts';
 import type { RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
-import { FUZZ_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented-runner.ts';
 import { Fuzzer, type SequenceTrial, type Trial } from '../../script-tools/fuzzer/fuzzer.ts';
 import { type Growth, type GrowthTrial, rankGrowths } from '../../script-tools/fuzzer/growth.ts';
 import { estimateMsAt, REFERENCE_SIZE } from '../../script-tools/fuzzer/growth-curve.ts';
@@ -153,12 +153,12 @@ async function recordCalls(
   // Keep the command's output out of the JSON.
   const ownsOutput = options.format === 'json' && options.output === undefined;
   return collectFiles<RecordedCall>((directory) => {
-    process.env[FUZZ_DIRECTORY_ENV] = directory;
+    process.env[TOOL_VARIABLES.fuzz] = directory;
     return exec(command, options, {
       failsIfInterrupted: true,
       ...(ownsOutput && { onOutput: (_, chunk) => process.stderr.write(chunk) }),
     });
-  }).finally(() => delete process.env[FUZZ_DIRECTORY_ENV]);
+  }).finally(() => delete process.env[TOOL_VARIABLES.fuzz]);
 }
 
 type AnyTrial = Trial | SequenceTrial | GrowthTrial;

@@ -2,12 +2,8 @@
 
 import { type ByteString, fromText } from '../../base/bytes.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
-import {
-  CallRecorder,
-  type RecordedCall,
-  replaceScriptRunner,
-} from '../../embedded/engine/script/call-recorder.ts';
-import { PROFILE_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented-runner.ts';
+import { CallRecorder, type RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
+import { setScriptObserver } from '../../embedded/engine/script/lua-script-runner.ts';
 import { type ScriptProfile, ScriptProfiler } from '../../embedded/engine/script/script-profiler.ts';
 import { mapErrorLines, originOf } from '../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
@@ -57,13 +53,9 @@ async function profileShellCommand(
   args: readonly string[],
   options: ProfileOptions,
 ): Promise<readonly LocatedCost[]> {
-  const { written, code } = await runAndCollectFiles<RecordedCall | ScriptProfile[]>(
-    args,
-    PROFILE_DIRECTORY_ENV,
-    {
-      servers: options,
-    },
-  );
+  const { written, code } = await runAndCollectFiles<RecordedCall | ScriptProfile[]>(args, 'profile', {
+    servers: options,
+  });
   process.exitCode = code;
   const profiles = written.flatMap((file) => (Array.isArray(file) ? file : []));
   const calls = written.flatMap((file) => (Array.isArray(file) ? [] : file));
@@ -93,7 +85,7 @@ async function profileScript(
   const engine = await openEngine(options);
   const profiler = new ScriptProfiler(new CallRecorder((call) => calls.push(call)));
   try {
-    replaceScriptRunner(engine.core, profiler.scriptRunner(engine.core));
+    setScriptObserver(engine.core, profiler.observe(engine.core));
     const [name, ...operands] = prepareRequest(engine, script.text, { file, args });
     engine.callBuffer(name, ...operands);
   } catch (error) {

@@ -2,9 +2,10 @@
  * Warms up the Lua runtime before the user's first script arrives. V8 compiles each function on its first call, and a
  * script needs many of them. A first script of 100 lines takes about 20 ms without this, and a third of that with it.
  */
+
+import { isRunningUnderTool } from '../../base/debug/script-tool.ts';
 import { tryOrUndefined } from '../../base/error.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
-import { isRunningUnderTool } from '../../embedded/engine/option/environment.ts';
 
 /** The delay before each warm-up script, so that waiting clients are served first. */
 const WARM_UP_PAUSE_MS = 50;

@@ -14,4 +14,4 @@ export { restoreBackup } from '../persistence/restore/restore-backup.ts';
 export { ReplicationNode } from '../replication/replication-node.ts';
 export { listenHttp } from '../upstash/http-server.ts';
 export { atExit } from './at-exit.ts';
-export { scriptRunner } from './script/instrumented-runner.ts';
+export { scriptRunner } from './script/create-runner.ts';

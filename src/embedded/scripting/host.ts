@@ -59,11 +59,14 @@ export interface ScriptHost {
   freezeTime(): void;
 }
 
-/** Returns a copy of `host` that runs commands through `call`. */
-export function withCallOverride(host: ScriptHost, call: ScriptHost['call']): ScriptHost {
+/** Returns a copy of `host` that runs commands through `wrap`. */
+export function wrapCommands(
+  host: ScriptHost,
+  wrap: (argv: readonly ByteString[], run: () => Reply) => Reply,
+): ScriptHost {
   return {
     compat: host.compat,
-    call,
+    call: (argv, resp, known) => wrap(argv, () => host.call(argv, resp, known)),
     findCommand: (name) => host.findCommand(name),
     checkAcl: (argv) => host.checkAcl(argv),
     setReplication: (flags) => host.setReplication(flags),

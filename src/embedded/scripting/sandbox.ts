@@ -2,7 +2,7 @@
  * Creates a Lua VM with the globals that scripts have in redis-server. All globals are read-only, and reading an
  * undefined one is an error.
  */
-import { bytes } from '../../base/bytes.ts';
+import { type ByteString, bytes } from '../../base/bytes.ts';
 import { untilNul } from '../../base/error-reply.ts';
 import type { CompileCache } from '../../base/script-call.ts';
 import {
@@ -20,7 +20,7 @@ import { mathLibrary } from '../../vm/stdlib/math.ts';
 import type { Random } from '../../vm/stdlib/random.ts';
 import { stringLibrary } from '../../vm/stdlib/string.ts';
 import { tableLibrary } from '../../vm/stdlib/table.ts';
-import type { ScriptCompat, ScriptHost } from './host.ts';
+import type { ScriptCompat } from './host.ts';
 import { makeBitLibrary } from './lib/bit.ts';
 import { createCjsonLibrary } from './lib/cjson.ts';
 import { type CjsonOptions, createDefaultOptions } from './lib/cjson-option.ts';
@@ -41,8 +41,8 @@ export interface VmOptions extends BudgetOptions {
   readonly onEnd?: (outcome: LuaValue | LuaError, isStopped?: boolean) => void;
   /** Called when a long run starts again in resumable mode. Its Lua code runs again, but its commands don't. */
   readonly onRestart?: () => void;
-  /** Wraps the host that scripts call commands through. */
-  readonly wrapHost?: (host: ScriptHost) => ScriptHost;
+  /** Called with the source of a script that is rejected for its syntax or its flags. */
+  readonly onCompileError?: (source: ByteString) => void;
 }
 
 export interface Sandbox {

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { retryWhileBusy } from '../../base/busy-file.ts';
-import type { COVERAGE_DIRECTORY_ENV } from '../../embedded/engine/option/coverage-option.ts';
+import { TOOL_VARIABLES } from '../../base/debug/script-tool.ts';
 import type { ScriptCoverage } from '../../embedded/scripting/coverage/script-coverage.ts';
 import { listIncludedFiles } from '../../embedded/scripting/include/expand.ts';
 import { isGenerated } from '../project/embedded/read-source-files.ts';
@@ -32,7 +32,6 @@ export interface RunnerSettings {
   readonly warn: (message: string) => void;
 }
 
-const DIRECTORY_ENV_NAME: typeof COVERAGE_DIRECTORY_ENV = 'TIDELOCK_COVERAGE';
 /** Builds often copy the scripts, and a copy would be reported beside its original. */
 const BUILD_OUTPUT_GLOB = '**/{coverage,dist,build,out}/**';
 
@@ -46,10 +45,10 @@ export class RunnerCoverage {
   /** Makes every engine in the processes that inherit `environment` write its coverage to a temporary directory. */
   constructor(environment: Record<string, string | undefined>) {
     // Under `tidelock coverage`, share its directory.
-    const given = environment[DIRECTORY_ENV_NAME] ?? '';
+    const given = environment[TOOL_VARIABLES.coverage] ?? '';
     const directory = given === '' ? mkdtempSync(join(tmpdir(), 'tidelock-')) : given;
     this.#ownsDirectory = given === '';
-    this.#directory = environment[DIRECTORY_ENV_NAME] = directory;
+    this.#directory = environment[TOOL_VARIABLES.coverage] = directory;
     if (this.#ownsDirectory)
       process.once('exit', () => retryWhileBusy(() => rmSync(directory, { recursive: true, force: true })));
   }

@@ -9,11 +9,8 @@ import { RealWorld } from '../../base/world.ts';
 import type { BunClient, GlideClient } from '../../client/native-client.ts';
 import { bigintsToNumbers, type ScriptClient } from '../../client/script/call.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
-import {
-  CallRecorder,
-  type RecordedCall,
-  replaceScriptRunner,
-} from '../../embedded/engine/script/call-recorder.ts';
+import { CallRecorder, type RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
+import { setScriptObserver } from '../../embedded/engine/script/lua-script-runner.ts';
 import { Linters } from '../project/check/config-file.ts';
 import { isIgnoredInText } from '../project/check/source-comment.ts';
 import { type FilePart, locateLine } from '../typed-script/error-location.ts';
@@ -105,7 +102,7 @@ async function recordCall<Args extends readonly unknown[]>(
     const engine = prepared.fork();
     // There is only one call, so record the whole database. Then no replay has to be skipped for a lack of data.
     const recorder = new CallRecorder((call) => calls.push(call), Number.POSITIVE_INFINITY);
-    replaceScriptRunner(engine.core, recorder.scriptRunner(engine.core));
+    setScriptObserver(engine.core, recorder.observe(engine.core));
     await script(engine, ...args).finally(() => engine.close());
     return calls;
   } finally {

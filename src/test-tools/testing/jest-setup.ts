@@ -7,7 +7,7 @@
  */
 
 import { SERVERS_KEY } from '../../base/clock/test-servers.ts';
-import { isRunningUnderTool } from '../../embedded/engine/option/environment.ts';
+import { isRunningUnderTool } from '../../base/debug/script-tool.ts';
 import { mainGlobal } from '../intercept/base/realm.ts';
 import { currentRealm } from '../intercept/base/test-realm.ts';
 import type * as WorkerCode from './jest-worker.ts';

@@ -4,14 +4,15 @@ import { bytes } from '../../../src/base/bytes.ts';
 import { hashTagOf } from '../../../src/base/cluster/hash-slot.ts';
 import { planHashTags } from '../../../src/cli/portable/hash-tag.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { createRecordingRunner } from '../../../src/embedded/engine/script/recording-runner.ts';
+import { setScriptObserver } from '../../../src/embedded/engine/script/lua-script-runner.ts';
+import { observeUsage } from '../../../src/embedded/engine/script/recording-runner.ts';
 import { MAX_GROUPED_KEYS, UsageRecorder } from '../../../src/embedded/portable/record/usage-recorder.ts';
 
 /** Spaces separate keys, commas calls, and semicolons scripts. A call with `@` is made for ann and for bob. */
 function plan(text: string, declaredCount = Infinity) {
   const engine = new Engine();
   const recorder = new UsageRecorder();
-  engine.core.scripts.factory = () => createRecordingRunner(engine.core, recorder);
+  setScriptObserver(engine.core, observeUsage(engine.core, recorder));
   for (const [i, calls] of text.split('; ').entries())
     for (const call of calls.split(', '))
       for (const user of ['ann', 'bob']) {

@@ -8,7 +8,7 @@ import {
   luaScriptRunner,
   type RunnerOptions,
 } from '../../../src/embedded/engine/script/lua-script-runner.ts';
-import { withWorkCounting } from '../../../src/embedded/engine/script/script-profiler.ts';
+import { observeWork } from '../../../src/embedded/engine/script/script-profiler.ts';
 import { formatEstimate, type LineWork, type WorkUnit } from '../../../src/embedded/scripting/cost/work.ts';
 
 function createCountingEngine(options: RunnerOptions = {}) {
@@ -16,10 +16,7 @@ function createCountingEngine(options: RunnerOptions = {}) {
   const { core } = engine;
   const calls: (readonly LineWork[])[] = [];
   core.scripts.factory = () =>
-    luaScriptRunner(
-      core,
-      withWorkCounting(core, options, (lines) => calls.push(lines)),
-    );
+    luaScriptRunner(core, { ...options, ...observeWork(core, (lines) => calls.push(lines)) });
   const count = (unit: WorkUnit, line: number): number =>
     (calls.at(-1) ?? []).filter((each) => each.line === line).reduce((sum, { work }) => sum + work[unit], 0);
   return { engine, calls, count };

@@ -4,7 +4,8 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { createRecordingRunner } from '../../../src/embedded/engine/script/recording-runner.ts';
+import { setScriptObserver } from '../../../src/embedded/engine/script/lua-script-runner.ts';
+import { observeUsage } from '../../../src/embedded/engine/script/recording-runner.ts';
 import { findWithWorstVerdict, predictResponse } from '../../../src/embedded/portable/predict-response.ts';
 import { UsageRecorder } from '../../../src/embedded/portable/record/usage-recorder.ts';
 import { findTarget } from '../../../src/embedded/portable/target/target.ts';
@@ -49,7 +50,7 @@ const cluster = findTarget('cluster') as Target;
 function verdictOf(calls: readonly Call[]): Verdict {
   const engine = new Engine();
   const recorder = new UsageRecorder();
-  engine.core.scripts.factory = () => createRecordingRunner(engine.core, recorder);
+  setScriptObserver(engine.core, observeUsage(engine.core, recorder));
   // Ordinary command errors, such as a missing key, are irrelevant here.
   for (const { source, keys, args } of calls)
     engine.eval(source.replace('return redis.call', 'redis.pcall'), keys, args);

@@ -2,11 +2,8 @@
 import { formatProfile } from '../../../src/cli/profile/report.ts';
 import { measureScripts } from '../../../src/cli/profile/script-cost.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import {
-  CallRecorder,
-  type RecordedCall,
-  replaceScriptRunner,
-} from '../../../src/embedded/engine/script/call-recorder.ts';
+import { CallRecorder, type RecordedCall } from '../../../src/embedded/engine/script/call-recorder.ts';
+import { setScriptObserver } from '../../../src/embedded/engine/script/lua-script-runner.ts';
 import { ScriptProfiler } from '../../../src/embedded/engine/script/script-profiler.ts';
 
 export interface ProfileRows {
@@ -24,7 +21,7 @@ export function profileCalls(
   setup(engine);
   const calls: RecordedCall[] = [];
   const profiler = new ScriptProfiler(new CallRecorder((call) => calls.push(call)));
-  replaceScriptRunner(engine.core, profiler.scriptRunner(engine.core));
+  setScriptObserver(engine.core, profiler.observe(engine.core));
   test(engine);
   void engine.close();
   const costs = measureScripts(profiler.profiles, calls, Infinity).map((cost) => ({

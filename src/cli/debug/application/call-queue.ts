@@ -14,8 +14,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { retryWhileBusy } from '../../../base/busy-file.ts';
+import { TOOL_VARIABLES } from '../../../base/debug/script-tool.ts';
 import type { CallOutcome, ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
-import { DEBUG_DIRECTORY_ENV } from '../../../embedded/engine/script/instrumented-runner.ts';
 import {
   callFilePaths,
   PID_FILE,
@@ -60,7 +60,7 @@ export class CallQueue {
   get environment(): Readonly<Record<string, string>> {
     const options = `--require ${JSON.stringify(this.#clockFile)}`;
     const { NODE_OPTIONS: given = '' } = process.env;
-    return { [DEBUG_DIRECTORY_ENV]: this.#directory, NODE_OPTIONS: `${given} ${options}`.trim() };
+    return { [TOOL_VARIABLES.debug]: this.#directory, NODE_OPTIONS: `${given} ${options}`.trim() };
   }
 
   /** Waits for the next call. Resolves to undefined once the queue is closed. */

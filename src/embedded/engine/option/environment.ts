@@ -13,16 +13,3 @@ export function optionsFromEnvironment(environment = process.env): Pick<EngineOp
     ...(like !== '' && { like: like as TargetName }),
   };
 }
-
-const TOOL_ENV_VARIABLES = [
-  'TIDELOCK_COVERAGE',
-  'TIDELOCK_PROFILE',
-  'TIDELOCK_DEBUG',
-  'TIDELOCK_PORTABLE',
-  'TIDELOCK_FUZZ',
-];
-
-/** Whether this process runs under a tool that observes its scripts: coverage, the profiler, the debugger, `portable` or `fuzz`. */
-export function isRunningUnderTool(): boolean {
-  return TOOL_ENV_VARIABLES.some((name) => process.env[name]);
-}

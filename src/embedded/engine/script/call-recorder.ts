@@ -7,23 +7,20 @@
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import { removeGuard, splitGuardOperands } from '../../../base/fence/fenced-script.ts';
-import { ErrorReply } from '../../../base/reply.ts';
 import { LuaError } from '../../../vm/index.ts';
 import { Random } from '../../../vm/stdlib/random.ts';
 import type { CompatServer } from '../../compat/compat.ts';
 import { type Command, FLAGS } from '../../core/command/command.ts';
 import { resolveSubcommand } from '../../core/command/request.ts';
 import type { Core } from '../../core/core.ts';
-import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { elementCount } from '../../keyspace/value/value.ts';
 import { keysOf } from '../../portable/triggered-rules.ts';
 import { PathProbe } from '../../scripting/coverage/path-probe.ts';
-import { withCallOverride } from '../../scripting/host.ts';
 import { sha1Hex } from '../../scripting/redis-library.ts';
 import { createCallResolver } from './called-script.ts';
 import { errorKindOf } from './error-kind.ts';
-import { type CalledScript, luaScriptRunner, type RunnerOptions } from './lua-script-runner.ts';
+import type { CalledScript, ScriptObserver } from './observer.ts';
 import { RecentCalls } from './recent-calls.ts';
 
 /** A key with its DUMP payload. */
@@ -123,40 +120,34 @@ export class CallRecorder {
     this.#maxUntouchedKeys = maxUntouchedKeys;
   }
 
-  scriptRunner(core: Core, options: RunnerOptions = {}): ScriptRunner {
+  /** @param onGuardRead called after each command of a fence's guard, all of which precede the user's script */
+  observe(core: Core, onGuardRead?: () => void): ScriptObserver {
     const read = createCallResolver(core, (source, flags) => ({ source, flags }));
     const probe = new PathProbe();
     const recentByDb = new Map<Database, RecentCalls<EarlierCall>>();
     let capture: CallCapture | undefined;
-    const runner = luaScriptRunner(core, {
-      ...options,
-      onVmCreated: (vm) => {
-        options.onVmCreated?.(vm);
-        vm.addProbe(probe);
-      },
-      interceptCall: (called) => {
+    return {
+      onVmCreated: (vm) => vm.addProbe(probe),
+      onCompileError: (source) => this.#recordCompileError(source),
+      onCall: (called) => {
         const source = read(called)?.script.source;
         capture = source === undefined ? undefined : this.#beginCapture(core, called, source);
         probe.reset();
-        return options.interceptCall?.(called);
+        return undefined;
       },
-      wrapHost: (inner) => {
-        const host = options.wrapHost?.(inner) ?? inner;
-        return withCallOverride(host, (argv, resp, known) => {
-          if (capture !== undefined && capture.pendingGuardReads > 0) {
-            // Hide the guard's commands and work from the profiler. If it rejects the token, the script never starts.
-            const stored = inner.call(argv, resp, known);
-            capture.pendingGuardReads--;
-            if (stored !== capture.fencingToken) capture = undefined;
-            options.onRestart?.();
-            return stored;
-          }
-          if (capture !== undefined) captureCommandKeys(core, capture, argv);
-          return host.call(argv, resp, known);
-        });
+      wrapCommand: (argv, run) => {
+        if (capture !== undefined && capture.pendingGuardReads > 0) {
+          const stored = run();
+          capture.pendingGuardReads--;
+          // If the guard rejects the token, the script never starts.
+          if (stored !== capture.fencingToken) capture = undefined;
+          onGuardRead?.();
+          return stored;
+        }
+        if (capture !== undefined) captureCommandKeys(core, capture, argv);
+        return run();
       },
-      onEnd: (outcome, isStopped) => {
-        options.onEnd?.(outcome, isStopped);
+      onEnd: (outcome) => {
         if (capture === undefined) return;
         const recent = recentByDb.get(capture.db) ?? new RecentCalls();
         recentByDb.set(capture.db, recent);
@@ -164,34 +155,22 @@ export class CallRecorder {
         this.#endCapture(core, capture, { path: probe.coveredBlocks(), error, recent });
         capture = undefined;
       },
-    });
-    return {
-      ...runner,
-      eval: (source, args, mode) => this.#watchCompilation(source, () => runner.eval(source, args, mode)),
-      load: (source) => this.#watchCompilation(source, () => runner.load(source)),
     };
   }
 
-  /** Records a script that doesn't compile, which the runner rejects by throwing before any hook sees it. */
-  #watchCompilation<Result>(source: ByteString, compile: () => Result): Result {
-    try {
-      return compile();
-    } catch (thrown) {
-      if (thrown instanceof ErrorReply && !this.#rejectedSources.has(source)) {
-        this.#rejectedSources.add(source);
-        this.#onCall({
-          source: removeGuard(source),
-          keys: [],
-          args: [],
-          data: [],
-          nowMs: 0,
-          random: new Random().state,
-          path: [],
-          errorLine: 0,
-        });
-      }
-      throw thrown;
-    }
+  #recordCompileError(source: ByteString): void {
+    if (this.#rejectedSources.has(source)) return;
+    this.#rejectedSources.add(source);
+    this.#onCall({
+      source: removeGuard(source),
+      keys: [],
+      args: [],
+      data: [],
+      nowMs: 0,
+      random: new Random().state,
+      path: [],
+      errorLine: 0,
+    });
   }
 
   #beginCapture(
@@ -287,13 +266,6 @@ export class CallRecorder {
       completelyRecordedKeys: [...touchedKeys],
     });
   }
-}
-
-/** Gives an engine a runner with other hooks, and keeps its function libraries. */
-export function replaceScriptRunner({ scripts }: Core, runner: ScriptRunner): void {
-  const { functions } = scripts.ifCreated ?? {};
-  if (functions !== undefined) runner.functions.copyFrom(functions);
-  scripts.set(runner);
 }
 
 /** Adds an item to a set of limited size, and returns whether it was added. */

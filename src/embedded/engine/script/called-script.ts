@@ -5,7 +5,7 @@ import { type ByteString, EMPTY } from '../../../base/bytes.ts';
 import type { Core } from '../../core/core.ts';
 import { findFunction } from '../../core/port/function-runner.ts';
 import { parseScriptFlags, type ScriptCall } from '../../portable/triggered-rules.ts';
-import type { CalledScript } from './lua-script-runner.ts';
+import type { CalledScript } from './observer.ts';
 
 interface ScriptSource {
   readonly source: ByteString;

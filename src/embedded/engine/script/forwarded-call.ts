@@ -17,7 +17,7 @@ import { writeRdbSync } from '../../persistence/snapshot/dataset-writer.ts';
 import { CallDirectory } from '../../scripting/debugger/call-directory.ts';
 import { ReplyDecoder } from '../../wire/reply-decoder.ts';
 import { applyEffects } from './apply-effects.ts';
-import type { CalledScript, RunnerOptions } from './lua-script-runner.ts';
+import type { CalledScript, ScriptObserver } from './observer.ts';
 
 export interface ForwardedCall {
   readonly kind: CalledScript['kind'];
@@ -56,13 +56,10 @@ export interface CallOutcome {
  */
 const DEBUG_COPY_SETTINGS: Partial<Config> = { appendonly: false, dir: '', requirepass: '', masterauth: '' };
 
-/**
- * Returns an `interceptCall` hook that passes a call to the `tidelock debug` process, if that process wants to debug the
- * script.
- */
-export function forwardCallsTo(path: string, core: Core): NonNullable<RunnerOptions['interceptCall']> {
+/** Returns an observer that passes a call to the `tidelock debug` process, if that process wants to debug the script. */
+export function forwardCallsTo(path: string, core: Core): ScriptObserver {
   const directory = new CallDirectory(path);
-  return (call) => {
+  const onCall: ScriptObserver['onCall'] = (call) => {
     // Taken even for a call that the debugger doesn't want, so that no later call gets its note.
     const caller = takeRecordedCaller(call.scriptArgs.argv.slice(call.scriptArgs.firstKeyIndex));
     if (!directory.shouldIntercept(call.name)) return undefined;
@@ -71,6 +68,7 @@ export function forwardCallsTo(path: string, core: Core): NonNullable<RunnerOpti
     if (outcome === undefined) return undefined;
     return { reply: applyEffects(core, outcome.effects) ?? decodeReply(outcome.reply) };
   };
+  return { onCall };
 }
 
 function toForwardedCall(core: Core, { kind, name, scriptArgs, mode, random }: CalledScript): ForwardedCall {

@@ -15,17 +15,15 @@ import {
   rulesTriggeredByCommand,
   type ScriptCall,
 } from '../../portable/triggered-rules.ts';
-import { withCallOverride } from '../../scripting/host.ts';
-import { removeRedisMembers, type VmOptions } from '../../scripting/sandbox.ts';
+import { removeRedisMembers } from '../../scripting/sandbox.ts';
 import { createCallResolver } from './called-script.ts';
 import type { RunnerOptions } from './lua-script-runner.ts';
 
 /**
  * Returns runner options that enforce the script restrictions of the service or server called `name`, and gives the core that service's INFO.
- * @param options the runner's other options
  * @throws RangeError if `name` is unknown
  */
-export function runnerOptionsForTarget(name: string, core: Core, options?: VmOptions): RunnerOptions {
+export function runnerOptionsForTarget(name: string, core: Core): RunnerOptions {
   const target = findTarget(name);
   if (target === undefined) throw new RangeError(unknownTargetMessage(name));
   core.publishedInfo = target.publishedInfo;
@@ -34,11 +32,8 @@ export function runnerOptionsForTarget(name: string, core: Core, options?: VmOpt
   let sha: string | undefined;
   return {
     ...(target.name === 'upstash' && { acceptsKeyLocking: () => true }),
-    onVmCreated: (vm) => {
-      removeRedisMembers(vm, listMissingRedisApiMembers(target));
-      options?.onVmCreated?.(vm);
-    },
-    interceptCall: (script) => {
+    onVmCreated: (vm) => removeRedisMembers(vm, listMissingRedisApiMembers(target)),
+    onCall: (script) => {
       const { maxArguments = Number.POSITIVE_INFINITY, displayName } = target;
       if (script.scriptArgs.argv.length > maxArguments)
         return {
@@ -52,16 +47,13 @@ export function runnerOptionsForTarget(name: string, core: Core, options?: VmOpt
       });
       return refusal && { reply: refusal };
     },
-    wrapHost: (host) =>
-      withCallOverride(host, (argv, resp, known) => {
-        const command = argv[0]!;
-        const keys = keysOf(core.commands.find(command), argv);
-        const touched = rulesTriggeredByCommand(call, { argv, keys });
-        const reply =
-          checkTargetRestriction(target, { command, touched, flags: call.flags, sha }) ??
-          host.call(argv, resp, known);
-        return command.toLowerCase() === 'info' ? withoutInfoFields(reply, target.missingInfoFields) : reply;
-      }),
+    wrapCommand: (argv, run) => {
+      const command = argv[0]!;
+      const keys = keysOf(core.commands.find(command), argv);
+      const touched = rulesTriggeredByCommand(call, { argv, keys });
+      const reply = checkTargetRestriction(target, { command, touched, flags: call.flags, sha }) ?? run();
+      return command.toLowerCase() === 'info' ? withoutInfoFields(reply, target.missingInfoFields) : reply;
+    },
   };
 }
 

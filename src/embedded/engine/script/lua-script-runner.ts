@@ -19,6 +19,7 @@ import { createLibraryWriter, type LibraryWriter, readLibraries } from '../../rd
 import { clusterPolicyOf, oomPolicyOf } from '../../scripting/flag.ts';
 import { FunctionRegistry } from '../../scripting/function/function-registry.ts';
 import type { FunctionLibrary, LibraryFunction } from '../../scripting/function/library.ts';
+import { wrapCommands } from '../../scripting/host.ts';
 import { ScriptRegistry } from '../../scripting/run/script-registry.ts';
 import { SlicedRun } from '../../scripting/run/sliced-run.ts';
 import type { VmOptions } from '../../scripting/sandbox.ts';
@@ -26,6 +27,7 @@ import type { Script } from '../../scripting/script-cache.ts';
 import { unexpectedFlagError } from '../../scripting/shebang.ts';
 import { debugOnCopy } from './copy-debug-session.ts';
 import { debugInPlace } from './ldb-debug-session.ts';
+import type { CalledScript, ScriptObserver } from './observer.ts';
 
 const WRITE_FLAG_IN_READ_ONLY_CALL = new ErrorReply(
   'ERR Can not execute a script with write flag using *_ro command.',
@@ -33,24 +35,7 @@ const WRITE_FLAG_IN_READ_ONLY_CALL = new ErrorReply(
 const READ_ONLY_MODE: ScriptMode = { readonly: true };
 const NO_CLUSTER_FLAG_ERROR = new ErrorReply("ERR Can not run script on cluster, 'no-cluster' flag is set.");
 
-/** A script or function that has passed all checks and is about to run. */
-export interface CalledScript {
-  readonly kind: RunningScript['kind'];
-  /** The SHA1 of a script, or the name of a function. */
-  readonly name: ByteString;
-  readonly scriptArgs: ScriptArguments;
-  readonly mode: ScriptMode;
-  /** The generator of math.random. */
-  readonly random: ScriptRegistry['random'];
-}
-
-export interface RunnerOptions extends VmOptions {
-  /**
-   * A hook that can handle a call instead of the runner, by returning its reply. If it returns undefined, the call runs
-   * normally.
-   */
-  readonly interceptCall?: (call: CalledScript) => { readonly reply: Reply } | undefined;
-}
+export type RunnerOptions = VmOptions & ScriptObserver;
 
 /** Creates the runner for an engine's scripts and functions. */
 export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner {
@@ -61,10 +46,10 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
   };
   const { ctx } = core.executor;
   const caller = new ScriptCommandRunner(core, ctx);
-  const host = options.wrapHost?.(caller) ?? caller;
+  const host = options.wrapCommand === undefined ? caller : wrapCommands(caller, options.wrapCommand);
   const scripts = new ScriptRegistry(host, core.compat.keptEvalScripts, options);
   const { random } = scripts;
-  const { interceptCall } = options;
+  const { onCall } = options;
 
   function run(script: Script, scriptArgs: ScriptArguments, mode: ScriptMode): Outcome {
     const { scriptRunOptions } = ctx.session;
@@ -75,7 +60,7 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
     if (refusal !== undefined) return refusal;
     let outcome: Reply | SlicedRun;
     try {
-      const taken = interceptCall?.({ kind: 'script', name: script.sha(), scriptArgs, mode, random });
+      const taken = onCall?.({ kind: 'script', name: script.sha(), scriptArgs, mode, random });
       outcome = taken === undefined ? scripts.run(script, scriptArgs, scriptRunOptions) : taken.reply;
     } catch (defect) {
       caller.leaveScript();
@@ -89,7 +74,7 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
 
   const functions = new FunctionRegistry(host, scripts.random, options);
   return {
-    functions: createFunctionRunner(core, caller, functions, (call) => interceptCall?.({ ...call, random })),
+    functions: createFunctionRunner(core, caller, functions, (call) => onCall?.({ ...call, random })),
     eval: (source, args, mode) => run(scripts.getOrCompile(source), args, mode),
     evalSha: (sha, args, mode) => run(scripts.fromSha(sha), args, mode),
     debug(argv, args, mode) {
@@ -117,6 +102,14 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
     usage: () => scripts.usage,
     resetStats: () => scripts.resetStats(),
   };
+}
+
+/** Gives a core a new runner whose only observer is `observer`, and keeps its function libraries. */
+export function setScriptObserver(core: Core, observer: ScriptObserver): void {
+  const runner = luaScriptRunner(core, observer);
+  const { functions } = core.scripts.ifCreated ?? {};
+  if (functions !== undefined) runner.functions.copyFrom(functions);
+  core.scripts.set(runner);
 }
 
 /**

@@ -3,51 +3,39 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { removeGuard } from '../../../base/fence/fenced-script.ts';
 import { LuaError } from '../../../vm/index.ts';
 import type { Core } from '../../core/core.ts';
-import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import { estimateMs, type LineWork } from '../../scripting/cost/work.ts';
 import { WorkCounter } from '../../scripting/cost/work-counter.ts';
-import { withCallOverride } from '../../scripting/host.ts';
 import type { CallRecorder } from './call-recorder.ts';
 import { createCallResolver } from './called-script.ts';
 import { countCommand } from './command-work.ts';
-import type { CalledScript, RunnerOptions } from './lua-script-runner.ts';
+import { type CalledScript, combineObservers, type ScriptObserver } from './observer.ts';
 
-/** Adds hooks to a runner's options that pass the work of each call to `onCall`, when the call ends. */
-export function withWorkCounting(
+/** Returns an observer that passes the work of each call to `onWork`, when the call ends. */
+export function observeWork(
   core: Core,
-  options: RunnerOptions,
-  onCall: (lines: readonly LineWork[], called: CalledScript) => void,
-): RunnerOptions {
-  const counter = new WorkCounter();
+  onWork: (lines: readonly LineWork[], called: CalledScript) => void,
+  counter = new WorkCounter(),
+): ScriptObserver {
   let running: CalledScript | undefined;
   return {
-    ...options,
-    onVmCreated: (vm) => {
-      options.onVmCreated?.(vm);
-      counter.instrument(vm);
-    },
-    interceptCall: (called) => {
+    onVmCreated: (vm) => counter.instrument(vm),
+    onCall: (called) => {
       running = called;
       counter.beginCall();
-      return options.interceptCall?.(called);
+      return undefined;
     },
-    wrapHost: (inner) => {
-      const host = options.wrapHost?.(inner) ?? inner;
-      return withCallOverride(host, (argv, resp, known) => {
-        const command = core.commands.find(argv[0]!);
-        const execute = () => host.call(argv, resp, known);
-        if (command === undefined) return execute();
-        const request = { command, argv, db: core.executor.ctx.db, nowMs: core.keyspace.nowMs() };
-        return countCommand(counter.workOfCommand(command.name), request, execute);
-      });
+    wrapCommand: (argv, run) => {
+      const command = core.commands.find(argv[0]!);
+      if (command === undefined) return run();
+      const request = { command, argv, db: core.executor.ctx.db, nowMs: core.keyspace.nowMs() };
+      return countCommand(counter.workOfCommand(command.name), request, run);
     },
     onRestart: () => counter.resetLuaWork(),
-    onEnd: (outcome, isStopped) => {
-      options.onEnd?.(outcome, isStopped);
+    onEnd: (outcome) => {
       const returned = outcome instanceof LuaError ? undefined : outcome;
       if (running === undefined) return;
       const command = running.kind === 'script' ? 'eval' : 'fcall';
-      onCall(counter.endCall(command, running.scriptArgs.argv.length, returned), running);
+      onWork(counter.endCall(command, running.scriptArgs.argv.length, returned), running);
       running = undefined;
     },
   };
@@ -83,13 +71,16 @@ export class ScriptProfiler {
     return [...this.#profiles.values()];
   }
 
-  scriptRunner(core: Core, options: RunnerOptions = {}): ScriptRunner {
+  observe(core: Core): ScriptObserver {
     const resolve = createCallResolver(core, (source, flags) => ({ source: removeGuard(source), flags }));
     const add = (lines: readonly LineWork[], called: CalledScript): void => {
       const source = resolve(called)?.script.source;
       if (source !== undefined && lines.length > 0) this.#addCall(this.#profileOf(called, source), lines);
     };
-    return this.#recorder.scriptRunner(core, withWorkCounting(core, options, add));
+    const counter = new WorkCounter();
+    // A fence's guard isn't the user's work, so the count starts again after it.
+    const recording = this.#recorder.observe(core, () => counter.beginCall());
+    return combineObservers(observeWork(core, add, counter), recording);
   }
 
   #profileOf({ kind, name }: CalledScript, source: ByteString): ScriptProfile {

@@ -51,7 +51,14 @@ export class ScriptRegistry {
    * @throws ErrorReply if it doesn't compile
    */
   getOrCompile(source: ByteString): Script {
-    return this.#cache.fromSource(source) ?? this.#withServerTableImplementation(() => this.#compile(source));
+    try {
+      return (
+        this.#cache.fromSource(source) ?? this.#withServerTableImplementation(() => this.#compile(source))
+      );
+    } catch (thrown) {
+      if (thrown instanceof ErrorReply) this.#options.onCompileError?.(source);
+      throw thrown;
+    }
   }
 
   /** Like `getOrCompile`, but the script is never evicted (SCRIPT LOAD). */

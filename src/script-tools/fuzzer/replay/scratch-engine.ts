@@ -12,13 +12,13 @@ import {
   type ReplayableCall,
   type StoredKey,
 } from '../../../embedded/engine/script/call-recorder.ts';
-import { luaScriptRunner, type RunnerOptions } from '../../../embedded/engine/script/lua-script-runner.ts';
-import { withWorkCounting } from '../../../embedded/engine/script/script-profiler.ts';
+import { luaScriptRunner } from '../../../embedded/engine/script/lua-script-runner.ts';
+import { combineObservers, type ScriptObserver } from '../../../embedded/engine/script/observer.ts';
+import { observeWork } from '../../../embedded/engine/script/script-profiler.ts';
 import { createSynchronousSession } from '../../../embedded/engine/synchronous-session.ts';
 import type { Database } from '../../../embedded/keyspace/database.ts';
 import { keysOf } from '../../../embedded/portable/triggered-rules.ts';
 import type { LineWork } from '../../../embedded/scripting/cost/work.ts';
-import { withCallOverride } from '../../../embedded/scripting/host.ts';
 import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
 import { OP, opOf } from '../../../vm/code/proto.ts';
 import { LuaError, type LuaFunction, type LuaTable, type LuaValue, type LuaVm } from '../../../vm/index.ts';
@@ -141,19 +141,17 @@ export class ScratchEngine {
     this.engine = new Engine({ world: this.#world, ...(compat !== undefined && { compat }) });
     const { core } = this.engine;
     this.#session = createSynchronousSession(core);
-    const options: RunnerOptions = {
-      acceptsKeyLocking: () => true,
+    const observer: ScriptObserver = {
       onVmCreated: (vm) => this.#instrument(vm),
-      interceptCall: ({ random }) => {
+      onCall: ({ random }) => {
         if (this.#call !== undefined) random.state = this.#call.random;
         return undefined;
       },
-      wrapHost: (host) =>
-        withCallOverride(host, (argv, resp, known) => {
-          const reply = host.call(argv, resp, known);
-          this.#recordCommand(core.commands.find(argv[0]!), argv, reply);
-          return reply;
-        }),
+      wrapCommand: (argv, run) => {
+        const reply = run();
+        this.#recordCommand(core.commands.find(argv[0]!), argv, reply);
+        return reply;
+      },
       onEnd: (outcome, isStopped) => {
         if (!(outcome instanceof LuaError)) this.#outcome = { kind: 'returned', value: outcome };
         else if (isStopped) this.#outcome = { kind: 'stopped' };
@@ -166,8 +164,8 @@ export class ScratchEngine {
     const keepWork = (lines: readonly LineWork[]): void => {
       this.#work = lines;
     };
-    core.scripts.factory = () =>
-      luaScriptRunner(core, countsWork ? withWorkCounting(core, options, keepWork) : options);
+    const hooks = countsWork ? combineObservers(observer, observeWork(core, keepWork)) : observer;
+    core.scripts.factory = () => luaScriptRunner(core, { ...hooks, acceptsKeyLocking: () => true });
   }
 
   get db(): Database {

@@ -1,11 +1,8 @@
 /** Estimates the cost of the editor's script and its growth, as `tidelock profile` does. */
 import { SYNCHRONOUS_PEER } from '../../../embedded/core/client/session.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
-import {
-  CallRecorder,
-  type RecordedCall,
-  replaceScriptRunner,
-} from '../../../embedded/engine/script/call-recorder.ts';
+import { CallRecorder, type RecordedCall } from '../../../embedded/engine/script/call-recorder.ts';
+import { setScriptObserver } from '../../../embedded/engine/script/lua-script-runner.ts';
 import { ScriptProfiler } from '../../../embedded/engine/script/script-profiler.ts';
 import { formatEstimate } from '../../../embedded/scripting/cost/work.ts';
 import { type Growth, GrowthMeter, rankGrowths } from '../../fuzzer/growth.ts';
@@ -31,7 +28,7 @@ export function profileInput(data: Engine, input: Input): ProfileResult | undefi
   const { core } = engine;
   const calls: RecordedCall[] = [];
   const profiler = new ScriptProfiler(new CallRecorder((call) => calls.push(call)));
-  replaceScriptRunner(core, profiler.scriptRunner(core));
+  setScriptObserver(core, profiler.observe(core));
   const session = core.clients.open(SYNCHRONOUS_PEER);
   session.scriptRunOptions = { maySuspend: false };
   // Replies are ignored, because a failing script is profiled too.

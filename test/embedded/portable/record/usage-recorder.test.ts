@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { createRecordingRunner } from '../../../../src/embedded/engine/script/recording-runner.ts';
+import { setScriptObserver } from '../../../../src/embedded/engine/script/lua-script-runner.ts';
+import { observeUsage } from '../../../../src/embedded/engine/script/recording-runner.ts';
 import { type RecordedUse, UsageRecorder } from '../../../../src/embedded/portable/record/usage-recorder.ts';
 
 function recorded(): { engine: Engine; recorder: UsageRecorder } {
   const engine = new Engine();
   const recorder = new UsageRecorder();
-  engine.core.scripts.factory = () => createRecordingRunner(engine.core, recorder);
+  setScriptObserver(engine.core, observeUsage(engine.core, recorder));
   return { engine, recorder };
 }
 
