@@ -1,5 +1,5 @@
 /**
- * Fits and checks the weights that turn counted work into an estimated time (src/embedded/scripting/cost/work.ts). It
+ * Fits and checks the weights that turn counted work into an estimated time (src/script-tools/profiler/work.ts). It
  * fits them to our own small scripts, and checks the committed ones on the scripts of Bull, BullMQ and bee-queue, with
  * enlarged collections. A time is the least CPU time of redis-server in several runs.
  * Run: npm run ts -- bench/script-cost.ts [fit|check] [--verbose]
@@ -7,23 +7,23 @@
 import { Redis } from 'ioredis';
 import { bytes, toBuffer } from '../src/base/bytes.ts';
 import { Engine } from '../src/embedded/engine/engine.ts';
-import {
-  CallRecorder,
-  type RecordedCall,
-  type ReplayableCall,
-} from '../src/embedded/engine/script/call-recorder.ts';
 import { setScriptObserver } from '../src/embedded/engine/script/lua-script-runner.ts';
-import {
-  estimateTotalMs,
-  type LineWork,
-  NS_PER_UNIT,
-  WORK_UNITS,
-} from '../src/embedded/scripting/cost/work.ts';
 import { GrowthMeter, rankGrowths } from '../src/script-tools/fuzzer/growth.ts';
 import { estimateMsAt } from '../src/script-tools/fuzzer/growth-curve.ts';
 import { applyChange } from '../src/script-tools/fuzzer/replay/change.ts';
 import { describeInputs } from '../src/script-tools/fuzzer/replay/growth-input.ts';
 import { ScratchEngine } from '../src/script-tools/fuzzer/replay/scratch-engine.ts';
+import {
+  estimateTotalMs,
+  type LineWork,
+  NS_PER_UNIT,
+  WORK_UNITS,
+} from '../src/script-tools/profiler/work.ts';
+import {
+  CallRecorder,
+  type RecordedCall,
+  type ReplayableCall,
+} from '../src/script-tools/recorder/call-recorder.ts';
 import { Random } from '../src/vm/stdlib/random.ts';
 import { COST_SCRIPTS, COST_SETUP, KEYSPACE_SCRIPTS, KEYSPACE_SETUP } from './part/cost-script.ts';
 import { QUEUE_WORKLOADS } from './part/queue-workload.ts';

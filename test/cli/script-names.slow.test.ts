@@ -5,7 +5,7 @@ import { bytes } from '../../src/base/bytes.ts';
 import { CallSources } from '../../src/cli/debug/application/call-source.ts';
 import type { PageRequest } from '../../src/cli/play/page-server.ts';
 import { createRequestHandler } from '../../src/cli/play/play.ts';
-import type { ForwardedCall } from '../../src/embedded/engine/script/forwarded-call.ts';
+import type { ForwardedCall } from '../../src/script-tools/debugger/forwarded-call.ts';
 import { buildCommandLine } from '../support/cli/command-line.ts';
 import { freePort } from '../support/redis/guarded-server.ts';
 import { enterProject } from '../support/temporary-project.ts';

@@ -1,6 +1,6 @@
 /**
  * `tidelock coverage`: runs a command whose engines write coverage data to a temporary directory
- * (embedded/scripting/coverage/coverage-directory.ts), matches the scripts to the user's files, and writes the reports.
+ * (script-tools/attach/coverage-directory.ts), matches the scripts to the user's files, and writes the reports.
  */
 
 import { existsSync, readFileSync } from 'node:fs';

@@ -1,8 +1,8 @@
 /** Explains a slow log entry with the growth that `tidelock fuzz` or `tidelock profile` has measured for its script. */
 
 import type { ByteString } from '../../base/bytes.ts';
-import { formatEstimate } from '../../embedded/scripting/cost/work.ts';
 import { describeDegree, REFERENCE_SIZE } from '../../script-tools/fuzzer/growth-curve.ts';
+import { formatEstimate } from '../../script-tools/profiler/work.ts';
 import { withoutLibraryName } from '../../script-tools/project/origin/library-name.ts';
 import { readGrowths } from '../fuzz/saved-growth.ts';
 

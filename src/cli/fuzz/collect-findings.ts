@@ -1,7 +1,6 @@
 /** Turns the fuzzer's cases and the linter's diagnostics into findings in the user's files. */
 import { resolve } from 'node:path';
 import type { ByteString } from '../../base/bytes.ts';
-import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
 import { compareCases, compareLikelihood, type Fuzzer } from '../../script-tools/fuzzer/fuzzer.ts';
 import { IMPORTANCES } from '../../script-tools/fuzzer/importance.ts';
 import { causesOf, toFinding, withConfiguredSeverity } from '../../script-tools/fuzzer/locate.ts';
@@ -12,6 +11,7 @@ import {
   type SentScriptContext,
 } from '../../script-tools/project/check/check-sent-script.ts';
 import type { LocatedScript } from '../../script-tools/project/origin/script-locator.ts';
+import type { ReplayableCall } from '../../script-tools/recorder/call-recorder.ts';
 import type { ReportedDiagnostic, ReportedFinding } from './report.ts';
 import type { SavedFinding } from './saved-finding.ts';
 

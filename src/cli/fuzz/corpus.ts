@@ -1,8 +1,8 @@
 /** Chooses the recorded calls to replay. Several test processes may have recorded the same path through a script. */
 import { ManualWorld } from '../../base/world.ts';
-import type { RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
 import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
 import { scriptIdOf } from '../../script-tools/fuzzer/replay/scratch-engine.ts';
+import type { RecordedCall } from '../../script-tools/recorder/call-recorder.ts';
 
 const MAX_CALLS_PER_SCRIPT = 60;
 

@@ -1,6 +1,6 @@
 /** Opens a saved finding in the debugger or the playground, with the data and the time that cause it. */
 import { toText } from '../../base/bytes.ts';
-import { openDebugger } from '../../embedded/engine/debug/open-debugger.ts';
+import { openDebugger } from '../../script-tools/debugger/open-debugger.ts';
 import { ScratchEngine } from '../../script-tools/fuzzer/replay/scratch-engine.ts';
 import { LineReader } from '../debug/terminal/line-reader.ts';
 import { PromptSession } from '../debug/terminal/prompt-loop.ts';

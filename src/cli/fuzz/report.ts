@@ -1,8 +1,9 @@
 /** Formats the result of `tidelock fuzz`. */
-import { formatEstimate } from '../../embedded/scripting/cost/work.ts';
+
 import { type FuzzFinding, type FuzzRule, formatFinding } from '../../script-tools/fuzzer/finding.ts';
 import type { ErrorCause } from '../../script-tools/fuzzer/oracle.ts';
 import type { RuleName } from '../../script-tools/lint/diagnostic/rule.ts';
+import { formatEstimate } from '../../script-tools/profiler/work.ts';
 import type { SentDiagnostic } from '../../script-tools/project/check/check-sent-script.ts';
 
 export interface ReportedFinding extends FuzzFinding {

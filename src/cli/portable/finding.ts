@@ -13,11 +13,6 @@ import {
   type Prediction,
   predictResponse,
 } from '../../embedded/portable/predict-response.ts';
-import {
-  MAX_GROUPED_KEYS,
-  type RecordedScript,
-  type RecordedUse,
-} from '../../embedded/portable/record/usage-recorder.ts';
 import { addedFeatureRestriction, memberRestriction } from '../../embedded/portable/target/target.ts';
 import type {
   AddedFeature,
@@ -28,6 +23,11 @@ import type {
 import { findKeyInOtherSlot } from '../../embedded/portable/triggered-rules.ts';
 import { createScriptLinter, type ScriptLinter } from '../../script-tools/lint/lint.ts';
 import { blankCommentsAndStrings } from '../../script-tools/lint/syntax/code-only.ts';
+import {
+  MAX_GROUPED_KEYS,
+  type RecordedScript,
+  type RecordedUse,
+} from '../../script-tools/portable/usage-recorder.ts';
 import { findCommandColumns } from './command-location.ts';
 import { createGuardLookup } from './guarded-line.ts';
 import { planHashTags, type TaggedKey } from './hash-tag.ts';

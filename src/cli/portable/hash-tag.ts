@@ -4,8 +4,8 @@
  * that all users share, so the ID is inferred from what varies between calls, and the report states that assumption.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
-import type { RecordedScript } from '../../embedded/portable/record/usage-recorder.ts';
 import { areInSeveralSlots } from '../../embedded/portable/triggered-rules.ts';
+import type { RecordedScript } from '../../script-tools/portable/usage-recorder.ts';
 
 export interface TaggedKey {
   readonly name: ByteString;

@@ -1,8 +1,8 @@
 /** Records the scripts that run on a real server by using MONITOR, so that the application can be in any language. */
 import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply, Status } from '../../base/reply.ts';
-import { type RecordedScript, UsageRecorder } from '../../embedded/portable/record/usage-recorder.ts';
 import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
+import { type RecordedScript, UsageRecorder } from '../../script-tools/portable/usage-recorder.ts';
 import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
 import type { ServerUrl } from '../data/server-url.ts';
 import { readMonitorLine } from './monitor-line.ts';

@@ -5,13 +5,13 @@
 import { type ByteString, bytes, EMPTY } from '../../base/bytes.ts';
 import { findFunction } from '../../embedded/core/port/function-runner.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
+import { parseScriptFlags } from '../../embedded/portable/triggered-rules.ts';
+import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
 import type {
   RunningCall,
   ScriptUsageState,
   UsageRecorder,
-} from '../../embedded/portable/record/usage-recorder.ts';
-import { parseScriptFlags } from '../../embedded/portable/triggered-rules.ts';
-import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
+} from '../../script-tools/portable/usage-recorder.ts';
 import { findCommandLine } from './command-location.ts';
 import type { MonitorLine } from './monitor-line.ts';
 

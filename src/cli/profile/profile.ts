@@ -2,11 +2,10 @@
 
 import { type ByteString, fromText } from '../../base/bytes.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
-import { CallRecorder, type RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
 import { setScriptObserver } from '../../embedded/engine/script/lua-script-runner.ts';
-import { type ScriptProfile, ScriptProfiler } from '../../embedded/engine/script/script-profiler.ts';
 import { mapErrorLines, originOf } from '../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
+import { type ScriptProfile, ScriptProfiler } from '../../script-tools/profiler/script-profiler.ts';
 import { readNamedScript } from '../../script-tools/project/named-script.ts';
 import { saveScripts } from '../../script-tools/project/origin/saved-scripts.ts';
 import { ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
@@ -15,6 +14,7 @@ import {
   withDistinctNames,
   withFunctionName,
 } from '../../script-tools/project/origin/script-name.ts';
+import { CallRecorder, type RecordedCall } from '../../script-tools/recorder/call-recorder.ts';
 import type { DataOptions } from '../data/source.ts';
 import { isScript } from '../debug/target/script-argument.ts';
 import { openEngine } from '../debug/target/target.ts';

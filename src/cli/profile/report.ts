@@ -1,6 +1,5 @@
 /** The profiler's tables. */
 import { LINE_BREAK, toText } from '../../base/bytes.ts';
-import { formatEstimate } from '../../embedded/scripting/cost/work.ts';
 import type { LineOrigin } from '../../embedded/scripting/include/expanded-script.ts';
 import { type Growth, rankConcern } from '../../script-tools/fuzzer/growth.ts';
 import {
@@ -15,6 +14,7 @@ import {
 import { describeGap, isSearchGap } from '../../script-tools/fuzzer/growth-gap.ts';
 import { findUnreachedLoops } from '../../script-tools/fuzzer/loop/unreached-loop.ts';
 import { describeInputs } from '../../script-tools/fuzzer/replay/growth-input.ts';
+import { formatEstimate } from '../../script-tools/profiler/work.ts';
 import { SAVED_SCRIPTS_DIRECTORY } from '../../script-tools/project/origin/saved-scripts.ts';
 import { isSavedPath, shortenSavedPath } from '../../script-tools/project/origin/script-name.ts';
 import { alignColumns } from '../terminal/table.ts';

@@ -1,6 +1,5 @@
 /** Joins the profiles of all processes with the growth that replays of the recorded calls show. */
-import type { RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
-import type { LineEstimate, ScriptProfile } from '../../embedded/engine/script/script-profiler.ts';
+
 import {
   type Growth,
   GrowthMeter,
@@ -10,6 +9,8 @@ import {
 } from '../../script-tools/fuzzer/growth.ts';
 import type { Gap } from '../../script-tools/fuzzer/growth-gap.ts';
 import { scriptIdOf } from '../../script-tools/fuzzer/replay/scratch-engine.ts';
+import type { LineEstimate, ScriptProfile } from '../../script-tools/profiler/script-profiler.ts';
+import type { RecordedCall } from '../../script-tools/recorder/call-recorder.ts';
 import { rankCallsPerScript } from '../fuzz/corpus.ts';
 
 export interface ScriptCost extends Omit<ScriptProfile, 'lines'> {

@@ -4,13 +4,13 @@
  */
 import { listRunningTools, type ScriptTool } from '../../base/debug/script-tool.ts';
 import type { Core } from '../../embedded/core/core.ts';
-import { callRecorderFor, profilerFor } from '../../embedded/engine/script/call-directory.ts';
-import { forwardCallsTo } from '../../embedded/engine/script/forwarded-call.ts';
 import type { ScriptObserver } from '../../embedded/engine/script/observer.ts';
 import type * as Replaced from '../../embedded/engine/script/process-observers.ts';
-import { observeUsage } from '../../embedded/engine/script/recording-runner.ts';
-import { getSharedRecorder } from '../../embedded/portable/record/usage-directory.ts';
-import { getSharedCounter } from '../../embedded/scripting/coverage/coverage-directory.ts';
+import { forwardCallsTo } from '../debugger/forwarded-call.ts';
+import { observeUsage } from '../portable/usage-observer.ts';
+import { callRecorderFor, profilerFor } from './call-directory.ts';
+import { getSharedCounter } from './coverage-directory.ts';
+import { getSharedRecorder } from './usage-directory.ts';
 
 const OBSERVERS: Readonly<Record<ScriptTool, (directory: string, core: Core) => ScriptObserver>> = {
   coverage: (directory) => {

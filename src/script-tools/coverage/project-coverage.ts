@@ -1,7 +1,6 @@
 /** Matches the scripts that ran to a project's files, and adds the scripts that never ran with no hits. */
 
 import { tryOrUndefined } from '../../base/error.ts';
-import { createEmptyCoverage } from '../../embedded/scripting/coverage/empty-coverage.ts';
 import type { ScriptCoverage } from '../../embedded/scripting/coverage/script-coverage.ts';
 import type { LineMap } from '../../embedded/scripting/include/locate-source.ts';
 import { blankCommentsAndStrings } from '../lint/syntax/code-only.ts';
@@ -10,6 +9,7 @@ import { assembleScript } from '../project/embedded/assembled-script.ts';
 import type { EmbeddedScript } from '../project/embedded/embedded-script.ts';
 import type { Fragment } from '../project/embedded/source/fragment.ts';
 import type { LuaFile, Project } from '../project/project.ts';
+import { createEmptyCoverage } from './empty-coverage.ts';
 import { FileCoverage } from './file-coverage.ts';
 
 /** Computes each file's coverage, and collects the scripts that match no file. */

@@ -1,7 +1,7 @@
 /** Lists the changes that are worth trying on a call, from the commands that it ran. */
 import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
-import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
-import { elementsIn } from '../../embedded/engine/script/command-work.ts';
+import { elementsIn } from '../profiler/command-work.ts';
+import type { ReplayableCall } from '../recorder/call-recorder.ts';
 import { stringsIn } from './oracle.ts';
 import { appearsInSource, type Baseline, fieldsOf, keyRoleOf } from './replay/baseline.ts';
 import { type Change, DAY_MS, type JsonEdit, timestampUnitMsOf } from './replay/change.ts';

@@ -1,7 +1,7 @@
 /** Describes what a failing run read, and what it left behind. */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply, type Reply, Status } from '../../base/reply.ts';
-import { elementsIn } from '../../embedded/engine/script/command-work.ts';
+import { elementsIn } from '../profiler/command-work.ts';
 import { stringsIn } from './oracle.ts';
 import { type Change, changedKeys } from './replay/change.ts';
 import { COMMANDS_BY_COLLECTION_TYPE } from './replay/enlarge.ts';

@@ -5,9 +5,9 @@
 import type { ByteString } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
 import { FLAGS } from '../../embedded/core/command/command.ts';
-import type { ReplayableCall, StoredKey } from '../../embedded/engine/script/call-recorder.ts';
-import { elementsIn } from '../../embedded/engine/script/command-work.ts';
-import { WORK_UNITS, type WorkUnit } from '../../embedded/scripting/cost/work.ts';
+import { elementsIn } from '../profiler/command-work.ts';
+import { WORK_UNITS, type WorkUnit } from '../profiler/work.ts';
+import type { ReplayableCall, StoredKey } from '../recorder/call-recorder.ts';
 import { appearsInSource, fieldsOf } from './replay/baseline.ts';
 import { applyChange, MAX_STEPS_ON_LARGE_DATA } from './replay/change.ts';
 import { COMMANDS_BY_COLLECTION_TYPE, sizeOfCollection } from './replay/enlarge.ts';

@@ -1,5 +1,5 @@
 /** The results of fuzzing a script. */
-import { formatEstimate } from '../../embedded/scripting/cost/work.ts';
+import { formatEstimate } from '../profiler/work.ts';
 
 /**
  * The kinds of bug that the fuzzer reports:

@@ -4,7 +4,7 @@
  * line fails, and shrinks that.
  */
 import type { ByteString } from '../../base/bytes.ts';
-import type { RecordedCall, ReplayableCall, StoredKey } from '../../embedded/engine/script/call-recorder.ts';
+import type { RecordedCall, ReplayableCall, StoredKey } from '../recorder/call-recorder.ts';
 import { argumentChanges, type Candidate, changesToFollow, stateChanges } from './candidates.ts';
 import { describeKey, describeLastUse } from './describe-run.ts';
 import { type Growth, GrowthMeter, type GrowthTrial } from './growth.ts';

@@ -2,7 +2,7 @@
  * Fits how a call's work grows with the size of its data, and extrapolates it. Each unit of work of each line is fitted
  * separately, so a small quadratic term shows even while a large linear one dominates the total.
  */
-import { type LineWork, NS_PER_UNIT, WORK_UNITS, type WorkUnit } from '../../embedded/scripting/cost/work.ts';
+import { type LineWork, NS_PER_UNIT, WORK_UNITS, type WorkUnit } from '../profiler/work.ts';
 
 /** The work of a call on data of one size. */
 export interface Sample {

@@ -4,11 +4,11 @@
  */
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
-import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
-import { elementsIn } from '../../embedded/engine/script/command-work.ts';
-import { hasKnownCost } from '../../embedded/engine/script/cost-coverage.ts';
 import { BYTES_PER_ELEMENT } from '../../embedded/keyspace/value/value.ts';
-import type { LineWork } from '../../embedded/scripting/cost/work.ts';
+import { elementsIn } from '../profiler/command-work.ts';
+import { hasKnownCost } from '../profiler/cost-coverage.ts';
+import type { LineWork } from '../profiler/work.ts';
+import type { ReplayableCall } from '../recorder/call-recorder.ts';
 import { InputFinder, isFast } from './find-inputs.ts';
 import {
   type Curve,

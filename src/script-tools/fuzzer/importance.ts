@@ -1,6 +1,6 @@
 /** Decides how likely a case is in production, and so whether the report shows it by default. */
 import type { ByteString } from '../../base/bytes.ts';
-import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
+import type { ReplayableCall } from '../recorder/call-recorder.ts';
 import { isNumeric } from './candidates.ts';
 import { type Fault, stringsIn } from './oracle.ts';
 import type { Change } from './replay/change.ts';

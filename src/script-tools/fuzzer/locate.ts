@@ -1,6 +1,7 @@
 /** Turns the fuzzer's cases into findings for the user. */
-import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
+
 import { makeSandboxes } from '../lint/sandbox/globals.ts';
+import type { ReplayableCall } from '../recorder/call-recorder.ts';
 import { readSignature } from '../typed-script/signature/signature.ts';
 import type { FuzzFinding } from './finding.ts';
 import type { FailingCase, Reproduction } from './fuzzer.ts';

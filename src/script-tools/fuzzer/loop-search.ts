@@ -3,9 +3,9 @@
  * so linear growth is only a lower bound while a search hasn't run, or has only found its members at once.
  */
 import type { ByteString } from '../../base/bytes.ts';
-import type { LineWork } from '../../embedded/scripting/cost/work.ts';
 import { LineIndex } from '../lint/diagnostic/position.ts';
 import { type Node, walk } from '../lint/syntax/walk.ts';
+import type { LineWork } from '../profiler/work.ts';
 import { parseScript } from '../typed-script/signature/signature.ts';
 import type { Curve } from './growth-curve.ts';
 import type { Gap } from './growth-gap.ts';

@@ -2,10 +2,10 @@
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import { fitsArity } from '../../embedded/core/command/command.ts';
-import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
-import { elementsIn } from '../../embedded/engine/script/command-work.ts';
-import { errorKindOf, errorTextOf } from '../../embedded/engine/script/error-kind.ts';
 import { LuaTable, type LuaValue } from '../../vm/index.ts';
+import { elementsIn } from '../profiler/command-work.ts';
+import type { ReplayableCall } from '../recorder/call-recorder.ts';
+import { errorKindOf, errorTextOf } from '../recorder/error-kind.ts';
 import type { FuzzRule, FuzzScale } from './finding.ts';
 import { writtenKeys } from './replay/baseline.ts';
 import {

@@ -5,7 +5,7 @@
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
-import type { RecordedCall, StoredKey } from '../../embedded/engine/script/call-recorder.ts';
+import type { RecordedCall, StoredKey } from '../recorder/call-recorder.ts';
 import { type Fault, faultIdOf, findFaults } from './oracle.ts';
 import { applyChange, type Change, stepLimit } from './replay/change.ts';
 import type { Run, ScratchEngine } from './replay/scratch-engine.ts';

@@ -5,8 +5,8 @@ import { hashTagOf } from '../../../src/base/cluster/hash-slot.ts';
 import { planHashTags } from '../../../src/cli/portable/hash-tag.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { setScriptObserver } from '../../../src/embedded/engine/script/lua-script-runner.ts';
-import { observeUsage } from '../../../src/embedded/engine/script/recording-runner.ts';
-import { MAX_GROUPED_KEYS, UsageRecorder } from '../../../src/embedded/portable/record/usage-recorder.ts';
+import { observeUsage } from '../../../src/script-tools/portable/usage-observer.ts';
+import { MAX_GROUPED_KEYS, UsageRecorder } from '../../../src/script-tools/portable/usage-recorder.ts';
 
 /** Spaces separate keys, commas calls, and semicolons scripts. A call with `@` is made for ann and for bob. */
 function plan(text: string, declaredCount = Infinity) {

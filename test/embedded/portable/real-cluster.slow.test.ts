@@ -5,11 +5,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { setScriptObserver } from '../../../src/embedded/engine/script/lua-script-runner.ts';
-import { observeUsage } from '../../../src/embedded/engine/script/recording-runner.ts';
 import { findWithWorstVerdict, predictResponse } from '../../../src/embedded/portable/predict-response.ts';
-import { UsageRecorder } from '../../../src/embedded/portable/record/usage-recorder.ts';
 import { findTarget } from '../../../src/embedded/portable/target/target.ts';
 import type { Target, Verdict } from '../../../src/embedded/portable/target/target-types.ts';
+import { observeUsage } from '../../../src/script-tools/portable/usage-observer.ts';
+import { UsageRecorder } from '../../../src/script-tools/portable/usage-recorder.ts';
 import { RawConnection } from '../../support/redis/oracle.ts';
 import { clusterAvailable, type RedisCluster, startCluster } from '../../support/redis/redis-cluster.ts';
 

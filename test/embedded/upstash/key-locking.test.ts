@@ -2,9 +2,9 @@
 import { Redis } from '@upstash/redis';
 import { expect, it, onTestFinished } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
-import { openDebugger } from '../../../src/embedded/engine/debug/open-debugger.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { lintScript } from '../../../src/lint.ts';
+import { openDebugger } from '../../../src/script-tools/debugger/open-debugger.ts';
 
 const flagged = (body: string): string => `#!lua flags=allow-key-locking\n${body}`;
 const COUNT = flagged("return redis.call('INCR', KEYS[1])");

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { createWork, NS_PER_UNIT } from '../../../src/embedded/scripting/cost/work.ts';
 import {
   degreeOf,
   estimateMsAt,
@@ -7,6 +6,7 @@ import {
   fitCurve,
   fitDegree,
 } from '../../../src/script-tools/fuzzer/growth-curve.ts';
+import { createWork, NS_PER_UNIT } from '../../../src/script-tools/profiler/work.ts';
 
 const curveOf = (count: (size: number) => number) =>
   fitCurve(

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { CallRecorder, type RecordedCall } from '../../../src/embedded/engine/script/call-recorder.ts';
 import { setScriptObserver } from '../../../src/embedded/engine/script/lua-script-runner.ts';
+import { CallRecorder, type RecordedCall } from '../../../src/script-tools/recorder/call-recorder.ts';
 
 it.each([
   ['EVAL', 'return (', '0'],

@@ -2,9 +2,9 @@
 import { formatProfile } from '../../../src/cli/profile/report.ts';
 import { measureScripts } from '../../../src/cli/profile/script-cost.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { CallRecorder, type RecordedCall } from '../../../src/embedded/engine/script/call-recorder.ts';
 import { setScriptObserver } from '../../../src/embedded/engine/script/lua-script-runner.ts';
-import { ScriptProfiler } from '../../../src/embedded/engine/script/script-profiler.ts';
+import { ScriptProfiler } from '../../../src/script-tools/profiler/script-profiler.ts';
+import { CallRecorder, type RecordedCall } from '../../../src/script-tools/recorder/call-recorder.ts';
 
 export interface ProfileRows {
   /** The `growth` column, such as `flat` or `linear in "k"`. */

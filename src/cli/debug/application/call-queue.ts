@@ -1,6 +1,6 @@
 /**
  * The script calls that are waiting for the debugger, from all processes of the debugged command. They are exchanged
- * through files in a temporary directory (embedded/scripting/debugger/call-directory.ts), and handled one at a time.
+ * through files in a temporary directory (script-tools/debugger/call-directory.ts), and handled one at a time.
  */
 import {
   existsSync,
@@ -15,12 +15,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { retryWhileBusy } from '../../../base/busy-file.ts';
 import { TOOL_VARIABLES } from '../../../base/debug/script-tool.ts';
-import type { CallOutcome, ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
-import {
-  callFilePaths,
-  PID_FILE,
-  skipMarkerPath,
-} from '../../../embedded/scripting/debugger/call-directory.ts';
+import { callFilePaths, PID_FILE, skipMarkerPath } from '../../../script-tools/debugger/call-directory.ts';
+import type { CallOutcome, ForwardedCall } from '../../../script-tools/debugger/forwarded-call.ts';
 import { generatePausableClockModule } from './pausable-clock.ts';
 
 /** How often to poll the directory. */

@@ -3,9 +3,9 @@
  * from one session to the next.
  */
 import { fromText } from '../../../base/bytes.ts';
-import { openForwardedCall, outcomeOf } from '../../../embedded/engine/debug/open-forwarded-call.ts';
-import { STOPPED_AT_BREAKPOINT, type StopReason } from '../../../embedded/scripting/debugger/navigator.ts';
-import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
+import { STOPPED_AT_BREAKPOINT, type StopReason } from '../../../script-tools/debugger/navigator.ts';
+import { openForwardedCall, outcomeOf } from '../../../script-tools/debugger/open-forwarded-call.ts';
+import type { ScriptDebugger } from '../../../script-tools/debugger/script-debugger.ts';
 import {
   type Breakpoint,
   type BreakpointResolution,

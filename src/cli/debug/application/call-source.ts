@@ -5,8 +5,8 @@
 import { join, resolve } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
 import { removeGuard } from '../../../base/fence/fenced-script.ts';
-import type { ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
 import type { ExpandedScript } from '../../../embedded/scripting/include/expanded-script.ts';
+import type { ForwardedCall } from '../../../script-tools/debugger/forwarded-call.ts';
 import {
   type EmbeddedScript,
   selectScripts,

@@ -4,7 +4,7 @@
  */
 import { basename } from 'node:path';
 import type { ByteString } from '../../../base/bytes.ts';
-import type { ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
+import type { ForwardedCall } from '../../../script-tools/debugger/forwarded-call.ts';
 import type { Breakpoints } from '../target/breakpoints.ts';
 import { findSourceFile } from '../target/code-line.ts';
 import type { CallSource } from './call-source.ts';

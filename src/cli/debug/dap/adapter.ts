@@ -5,16 +5,16 @@
 
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
-import type { ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
+import { mapErrorLines } from '../../../embedded/scripting/include/expanded-script.ts';
+import { isLibrary } from '../../../embedded/scripting/shebang.ts';
+import type { ForwardedCall } from '../../../script-tools/debugger/forwarded-call.ts';
 import {
   type Direction,
   INTERRUPTED,
   STOPPED_AT_BREAKPOINT,
   type StepKind,
   type StopReason,
-} from '../../../embedded/scripting/debugger/navigator.ts';
-import { mapErrorLines } from '../../../embedded/scripting/include/expanded-script.ts';
-import { isLibrary } from '../../../embedded/scripting/shebang.ts';
+} from '../../../script-tools/debugger/navigator.ts';
 import { readNamedScript } from '../../../script-tools/project/named-script.ts';
 import { runTests } from '../../exec/test-run.ts';
 import type { DebuggerFrontEnd } from '../application/call-sessions.ts';

@@ -2,16 +2,16 @@
 import { basename, resolve } from 'node:path';
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { splitArguments } from '../../../base/split-arguments.ts';
-import type {
-  ScriptDebugger,
-  ShownResult,
-  ShownVariable,
-} from '../../../embedded/scripting/debugger/script-debugger.ts';
 import {
   type ExpandedScript,
   formatLineReference,
   originOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
+import type {
+  ScriptDebugger,
+  ShownResult,
+  ShownVariable,
+} from '../../../script-tools/debugger/script-debugger.ts';
 import type { RequestArguments } from './request.ts';
 
 /** Longer values are truncated for display. The user can still expand a table to see its contents. */

@@ -4,14 +4,14 @@
  */
 import { existsSync } from 'node:fs';
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
-import { Expression } from '../../../embedded/scripting/debugger/expression.ts';
-import { findSyntaxError } from '../../../embedded/scripting/debugger/expression-check.ts';
-import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import {
   type ExpandedScript,
   type LineOrigin,
   lineOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
+import { Expression } from '../../../script-tools/debugger/expression.ts';
+import { findSyntaxError } from '../../../script-tools/debugger/expression-check.ts';
+import type { ScriptDebugger } from '../../../script-tools/debugger/script-debugger.ts';
 import { isSourceFile } from '../../../script-tools/project/embedded/source/script-selector.ts';
 import { codeLineAt, filesOf, findSourceFile } from './code-line.ts';
 

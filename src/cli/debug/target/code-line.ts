@@ -1,12 +1,12 @@
 /** Maps lines in source files to lines in the assembled script, for breakpoints. */
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import {
   type ExpandedScript,
   type LineOrigin,
   lineOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
+import type { ScriptDebugger } from '../../../script-tools/debugger/script-debugger.ts';
 
 /** Returns a script's source files, in order of first appearance. */
 export function filesOf({ origins }: ExpandedScript): readonly string[] {

@@ -1,10 +1,6 @@
 /** Runs a script forward in time slices, yielding to the event loop in between so that the user can interrupt it. */
-import {
-  INTERRUPTED,
-  type StepKind,
-  type StopReason,
-} from '../../../embedded/scripting/debugger/navigator.ts';
-import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
+import { INTERRUPTED, type StepKind, type StopReason } from '../../../script-tools/debugger/navigator.ts';
+import type { ScriptDebugger } from '../../../script-tools/debugger/script-debugger.ts';
 
 /**
  * Runs the script until a stepping command such as `next` completes, or until a step number is reached. If the script

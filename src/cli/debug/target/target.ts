@@ -1,10 +1,10 @@
 /** Opens the debugger's target: a script or a library function, with its data. */
 import type { ByteString } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
-import { openDebugger } from '../../../embedded/engine/debug/open-debugger.ts';
 import { Engine } from '../../../embedded/engine/engine.ts';
-import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import { type ExpandedScript, mapErrorLines } from '../../../embedded/scripting/include/expanded-script.ts';
+import { openDebugger } from '../../../script-tools/debugger/open-debugger.ts';
+import type { ScriptDebugger } from '../../../script-tools/debugger/script-debugger.ts';
 import { type DataOptions, seedEngine } from '../../data/source.ts';
 
 export interface DebugTarget extends DataOptions {

@@ -1,9 +1,9 @@
 /** The commands of `tidelock debug`. Their names and abbreviations follow gdb and redis-server's Lua debugger. */
 import { fromText } from '../../../base/bytes.ts';
 import { splitArguments } from '../../../base/split-arguments.ts';
-import type { Direction, StepKind } from '../../../embedded/scripting/debugger/navigator.ts';
-import type { ScriptDebugger, ShownResult } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import type { ExpandedScript } from '../../../embedded/scripting/include/expanded-script.ts';
+import type { Direction, StepKind } from '../../../script-tools/debugger/navigator.ts';
+import type { ScriptDebugger, ShownResult } from '../../../script-tools/debugger/script-debugger.ts';
 import {
   type Breakpoint,
   type Breakpoints,

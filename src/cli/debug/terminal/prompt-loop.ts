@@ -1,13 +1,13 @@
 /** Runs the debugger's prompt loop for one execution of a script. */
 import { fromText } from '../../../base/bytes.ts';
+import type { ExpandedScript } from '../../../embedded/scripting/include/expanded-script.ts';
 import {
   type Direction,
   INTERRUPTED,
   type StepKind,
   type StopReason,
-} from '../../../embedded/scripting/debugger/navigator.ts';
-import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
-import type { ExpandedScript } from '../../../embedded/scripting/include/expanded-script.ts';
+} from '../../../script-tools/debugger/navigator.ts';
+import type { ScriptDebugger } from '../../../script-tools/debugger/script-debugger.ts';
 import { Breakpoints } from '../target/breakpoints.ts';
 import { stepForward, yieldToEventLoop } from '../target/move-forward.ts';
 import { COMMANDS, findCommand, type Session } from './commands.ts';

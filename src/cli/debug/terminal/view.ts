@@ -11,12 +11,6 @@ import type { ScriptCaller } from '../../../base/debug/script-caller.ts';
 import { stripVersionSuffix } from '../../../base/library-version.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { quoteArgument } from '../../../base/split-arguments.ts';
-import type { ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
-import type {
-  ScriptDebugger,
-  ShownCommand,
-  ShownVariable,
-} from '../../../embedded/scripting/debugger/script-debugger.ts';
 import {
   type ExpandedScript,
   formatLineReference,
@@ -24,6 +18,12 @@ import {
   mapErrorLines,
   originOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
+import type { ForwardedCall } from '../../../script-tools/debugger/forwarded-call.ts';
+import type {
+  ScriptDebugger,
+  ShownCommand,
+  ShownVariable,
+} from '../../../script-tools/debugger/script-debugger.ts';
 import { isJavaScriptFile } from '../../../script-tools/project/embedded/source/script-selector.ts';
 import { describeScriptReply } from '../target/script-reply.ts';
 

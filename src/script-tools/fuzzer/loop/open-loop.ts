@@ -4,10 +4,10 @@
  * Recursion is such a loop too.
  */
 import type { ByteString } from '../../../base/bytes.ts';
-import type { LineWork } from '../../../embedded/scripting/cost/work.ts';
 import { LineIndex } from '../../lint/diagnostic/position.ts';
 import type { Span } from '../../lint/syntax/tree.ts';
 import { walk } from '../../lint/syntax/walk.ts';
+import type { LineWork } from '../../profiler/work.ts';
 import { parseScript } from '../../typed-script/signature/signature.ts';
 import type { LoopRun } from '../replay/loop-probe.ts';
 import type { Run } from '../replay/scratch-engine.ts';

@@ -1,7 +1,7 @@
 /** Learns from all recorded calls what is normal for a project's data, so that the fuzzer doesn't report its design. */
 import type { ByteString } from '../../../base/bytes.ts';
-import type { ReplayableCall } from '../../../embedded/engine/script/call-recorder.ts';
-import { elementsIn } from '../../../embedded/engine/script/command-work.ts';
+import { elementsIn } from '../../profiler/command-work.ts';
+import type { ReplayableCall } from '../../recorder/call-recorder.ts';
 import { jsonShapeOf } from './json-value.ts';
 import type { Run, ScratchEngine } from './scratch-engine.ts';
 

@@ -1,6 +1,6 @@
 /** The changes that production makes to a call: how to describe each, and how to apply it. */
 import { type ByteString, bytes, toText } from '../../../base/bytes.ts';
-import type { ReplayableCall } from '../../../embedded/engine/script/call-recorder.ts';
+import type { ReplayableCall } from '../../recorder/call-recorder.ts';
 import { type EnlargedCollection, Enlarger, readValue } from './enlarge.ts';
 import { describeInput, type Enlargement, enlargeCall } from './growth-input.ts';
 import type { ScratchEngine } from './scratch-engine.ts';

@@ -3,9 +3,9 @@
  * field in another collection, so each copy gets its own copy of that too.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { elementsIn } from '../../../embedded/engine/script/command-work.ts';
 import { HashValue } from '../../../embedded/keyspace/value/hash.ts';
 import { cloneValue, elementCount, type Value } from '../../../embedded/keyspace/value/value.ts';
+import { elementsIn } from '../../profiler/command-work.ts';
 import { growStream } from './enlarge-stream.ts';
 import {
   Alterer,

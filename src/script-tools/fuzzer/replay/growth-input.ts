@@ -1,7 +1,7 @@
 /** The inputs of a call that can grow in production: how to name each, and how to enlarge it. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import type { ReplayableCall, StoredKey } from '../../../embedded/engine/script/call-recorder.ts';
 import { cloneValue } from '../../../embedded/keyspace/value/value.ts';
+import type { ReplayableCall, StoredKey } from '../../recorder/call-recorder.ts';
 import { type EnlargedCollection, Enlarger, growKeyspace, sizeOfCollection } from './enlarge.ts';
 import { countItems, growText, type ListForm } from './enlarge-text.ts';
 import { type CopyOptions, FIRST_COPY_ID, fillTemplate, markUnique, type Variant } from './member-copy.ts';

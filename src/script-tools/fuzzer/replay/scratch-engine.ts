@@ -6,23 +6,23 @@ import { ManualWorld } from '../../../base/world.ts';
 import type { Command } from '../../../embedded/core/command/command.ts';
 import { mayWrite, resolveSubcommand } from '../../../embedded/core/command/request.ts';
 import { Engine } from '../../../embedded/engine/engine.ts';
+import { luaScriptRunner } from '../../../embedded/engine/script/lua-script-runner.ts';
+import { combineObservers, type ScriptObserver } from '../../../embedded/engine/script/observer.ts';
+import { createSynchronousSession } from '../../../embedded/engine/synchronous-session.ts';
+import type { Database } from '../../../embedded/keyspace/database.ts';
+import { keysOf } from '../../../embedded/portable/triggered-rules.ts';
+import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
+import { OP, opOf } from '../../../vm/code/proto.ts';
+import { LuaError, type LuaFunction, type LuaTable, type LuaValue, type LuaVm } from '../../../vm/index.ts';
+import { observeWork } from '../../profiler/script-profiler.ts';
+import type { LineWork } from '../../profiler/work.ts';
+import { withoutLibraryName } from '../../project/origin/library-name.ts';
 import {
   dumpKey,
   isWriteCommand,
   type ReplayableCall,
   type StoredKey,
-} from '../../../embedded/engine/script/call-recorder.ts';
-import { luaScriptRunner } from '../../../embedded/engine/script/lua-script-runner.ts';
-import { combineObservers, type ScriptObserver } from '../../../embedded/engine/script/observer.ts';
-import { observeWork } from '../../../embedded/engine/script/script-profiler.ts';
-import { createSynchronousSession } from '../../../embedded/engine/synchronous-session.ts';
-import type { Database } from '../../../embedded/keyspace/database.ts';
-import { keysOf } from '../../../embedded/portable/triggered-rules.ts';
-import type { LineWork } from '../../../embedded/scripting/cost/work.ts';
-import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
-import { OP, opOf } from '../../../vm/code/proto.ts';
-import { LuaError, type LuaFunction, type LuaTable, type LuaValue, type LuaVm } from '../../../vm/index.ts';
-import { withoutLibraryName } from '../../project/origin/library-name.ts';
+} from '../../recorder/call-recorder.ts';
 import { LoopProbe, type LoopRun } from './loop-probe.ts';
 
 /** Identifies the script of a call. Each function of a library is a script of its own, whatever the library is called. */

@@ -1,10 +1,7 @@
 /** Estimates the cost of the editor's script and its growth, as `tidelock profile` does. */
 import { SYNCHRONOUS_PEER } from '../../../embedded/core/client/session.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
-import { CallRecorder, type RecordedCall } from '../../../embedded/engine/script/call-recorder.ts';
 import { setScriptObserver } from '../../../embedded/engine/script/lua-script-runner.ts';
-import { ScriptProfiler } from '../../../embedded/engine/script/script-profiler.ts';
-import { formatEstimate } from '../../../embedded/scripting/cost/work.ts';
 import { type Growth, GrowthMeter, rankGrowths } from '../../fuzzer/growth.ts';
 import {
   BUSY_THRESHOLD_MS,
@@ -17,6 +14,9 @@ import {
 import { describeGap, type Gap, isSearchGap } from '../../fuzzer/growth-gap.ts';
 import { describeInputs } from '../../fuzzer/replay/growth-input.ts';
 import { findSlowness } from '../../fuzzer/slow-at-scale.ts';
+import { ScriptProfiler } from '../../profiler/script-profiler.ts';
+import { formatEstimate } from '../../profiler/work.ts';
+import { CallRecorder, type RecordedCall } from '../../recorder/call-recorder.ts';
 import type { GrowthPlot, Input, ProfileResult } from '../protocol.ts';
 import { buildRequests } from './request.ts';
 

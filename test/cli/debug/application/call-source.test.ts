@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { type CallSource, CallSources } from '../../../../src/cli/debug/application/call-source.ts';
-import type { ForwardedCall } from '../../../../src/embedded/engine/script/forwarded-call.ts';
+import type { ForwardedCall } from '../../../../src/script-tools/debugger/forwarded-call.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const directory = createTemporaryDirectory();

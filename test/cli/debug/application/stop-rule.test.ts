@@ -4,7 +4,7 @@ import { bytes } from '../../../../src/base/bytes.ts';
 import type { CallSource } from '../../../../src/cli/debug/application/call-source.ts';
 import { StopRule } from '../../../../src/cli/debug/application/stop-rule.ts';
 import { type Breakpoint, Breakpoints } from '../../../../src/cli/debug/target/breakpoints.ts';
-import type { ForwardedCall } from '../../../../src/embedded/engine/script/forwarded-call.ts';
+import type { ForwardedCall } from '../../../../src/script-tools/debugger/forwarded-call.ts';
 
 function sourceIn(file: string | undefined, text = 'return 1'): CallSource {
   return {

@@ -8,9 +8,9 @@ import { COMMANDS } from '../../../../src/cli/debug/terminal/commands.ts';
 import { LineReader } from '../../../../src/cli/debug/terminal/line-reader.ts';
 import { PromptSession } from '../../../../src/cli/debug/terminal/prompt-loop.ts';
 import { View } from '../../../../src/cli/debug/terminal/view.ts';
-import { openDebugger } from '../../../../src/embedded/engine/debug/open-debugger.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { readExpanded } from '../../../../src/embedded/scripting/include/expand.ts';
+import { openDebugger } from '../../../../src/script-tools/debugger/open-debugger.ts';
 import { readNamedScript } from '../../../../src/script-tools/project/named-script.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { createEmptyCoverage } from '../../../../src/embedded/scripting/coverage/empty-coverage.ts';
+import { createEmptyCoverage } from '../../../../src/script-tools/coverage/empty-coverage.ts';
 
 /** Runs a script once with each of these arguments, and returns its coverage. */
 function coverageOf(source: string, ...args: readonly string[]) {
