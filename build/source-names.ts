@@ -38,7 +38,7 @@ export function createChunkRenamer({ outputs }: Metafile): (text: string) => str
 }
 
 /** The parts that only group directories. They are left out of names, which occur in every `$load` call. */
-const GROUP_DIRECTORY_PATTERN = /^src\/(?:embedded|locks|script-tools|test-tools)(?=\/)/;
+const GROUP_DIRECTORY_PATTERN = /^src\/(?:embedded|locks|script-tools|test-tools|test-runners)(?=\/)/;
 
 const HASHED_NAME = /\bshared-[A-Z0-9]{8}\b/g;
 

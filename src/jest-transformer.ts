@@ -1,2 +1,2 @@
 /** Not exported: `withTidelock` gives Jest the path of this file. */
-export { default } from './script-tools/script-module/jest-transformer.ts';
+export { default } from './test-runners/jest/transformer.ts';

@@ -8,5 +8,5 @@
  * module.exports = { setupFilesAfterEnv: ['tidelock/jest'] };
  * ```
  */
-export * from './cli/test-runner/jest.ts';
-export { default } from './cli/test-runner/jest.ts';
+export * from './test-runners/jest/with-tidelock.ts';
+export { default } from './test-runners/jest/with-tidelock.ts';

@@ -10,7 +10,7 @@
  * mocha --require tidelock/register
  * ```
  */
-import { register } from './test-tools/testing/runner/register.ts';
+import { register } from './test-tools/testing/register.ts';
 
 export { servers } from './test-tools/testing/global-servers.ts';
 

@@ -2,4 +2,4 @@
  * The Vitest plugin. `tidelock/vitest` exports it, and resolves to this file when a configuration is loaded as
  * CommonJS.
  */
-export * from './cli/test-runner/vitest-plugin.ts';
+export * from './test-runners/vitest/plugin.ts';

@@ -10,6 +10,6 @@
  * export default defineConfig({ test: { setupFiles: ['tidelock/vitest'] } });
  * ```
  */
-export { type PluginOptions, tidelock, type VitePlugin } from './cli/test-runner/vitest-plugin.ts';
+export { type PluginOptions, tidelock, type VitePlugin } from './test-runners/vitest/plugin.ts';
+export { engine } from './test-runners/vitest/setup.ts';
 export { servers } from './test-tools/testing/global-servers.ts';
-export { engine } from './test-tools/testing/runner/vitest-setup.ts';

@@ -42,6 +42,7 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
   locks: ['base', 'client'],
   'script-tools': ['base', 'vm', 'embedded', 'client'],
   'test-tools': ['base', 'vm', 'embedded', 'client', 'locks'],
+  'test-runners': ['base', 'embedded', 'script-tools', 'test-tools'],
   cli: ['base', 'vm', 'embedded', 'client', 'locks', 'script-tools', 'test-tools'],
 };
 

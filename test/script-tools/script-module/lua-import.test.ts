@@ -1,9 +1,8 @@
 /** Runs the modules generated for imported `.lua` files as CommonJS. test/package runs them in the real tools. */
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
-import { addLuaImports } from '../../../src/script-tools/script-module/jest-config.ts';
 import { LuaImporter, readImportedScript } from '../../../src/script-tools/script-module/lua-import.ts';
 import * as runtime from '../../../src/scripts.ts';
 import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
@@ -45,17 +44,4 @@ it.each([
   'local function show(a, b) if b then return a .. b end return a end return show(ARGV[1], ARGV[2])',
 ])('sends a call that omits an optional argument: %s', async (source) => {
   expect(await importScript(source).count(new Engine(), 'get')).toBe('get');
-});
-
-it('writes the types that ts-jest needs for a script that is imported through an alias', () => {
-  mkdirSync(join(root, 'scripts'));
-  for (const name of ['buy.lua', 'unused.lua']) writeFileSync(join(root, 'scripts', name), 'return 1');
-  writeFileSync(join(root, 'tsconfig.json'), '{}');
-  writeFileSync(join(root, 'shop.ts'), "import { buy } from '@lua/buy.lua';");
-  addLuaImports(
-    { rootDir: root, transform: { '\\.ts$': 'ts-jest' } },
-    { root, preset: {}, transformer: 'transformer' },
-    {},
-  );
-  expect(readdirSync(join(root, 'scripts'))).toEqual(['buy.lua', 'buy.lua.d.ts', 'unused.lua']);
 });

@@ -1,6 +1,6 @@
 /**
  * Describes the JavaScript realm in which the tests run. The servers read clocks, timers and environment variables from
- * it, because under Jest their own code may run outside the test file's sandbox (see jest-setup.ts).
+ * it, because under Jest their own code may run outside the test file's sandbox (see test-runners/jest/setup.ts).
  */
 import { findJest, type JestModules } from './jest-modules.ts';
 import { mainGlobal, oncePerProcess } from './realm.ts';
