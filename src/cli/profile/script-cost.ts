@@ -33,23 +33,21 @@ export function measureScripts(
   const trials = meter.planTrials(rankCallsPerScript(calls, 1).flat());
   const growths = runTrials(meter, trials, () => performance.now() < endMs);
   meter.close();
-  const ranked = rankGrowths(growths);
-  const rankedIds = ranked.map(({ call }) => scriptIdOf(call));
-  const costs = new Map<string, ScriptCost>();
-  for (const profile of profiles) {
-    const id = scriptIdOf(profile);
-    const { callCount = 0, maxMs = 0, lines = [] } = costs.get(id) ?? {};
-    const own = ranked.filter((_, i) => rankedIds[i] === id);
-    costs.set(id, {
-      ...profile,
-      callCount: callCount + profile.callCount,
-      maxMs: Math.max(maxMs, profile.maxMs),
-      lines: [...lines, ...Object.values(profile.lines)],
-      growths: own,
-      gaps: meter.listGaps(profile, Object.values(profile.lines)),
-    });
-  }
-  return [...costs.values()];
+  const growthsByScript = Map.groupBy(rankGrowths(growths), ({ call }) => scriptIdOf(call));
+  return [...Map.groupBy(profiles, scriptIdOf)].map(([id, ofProcesses]) => {
+    const total = sumProfiles(ofProcesses);
+    return { ...total, growths: growthsByScript.get(id) ?? [], gaps: meter.listGaps(total, total.lines) };
+  });
+}
+
+/** Adds up the profiles that several processes have written for one script. */
+function sumProfiles(profiles: readonly ScriptProfile[]): Omit<ScriptCost, 'growths' | 'gaps'> {
+  return {
+    ...profiles.at(-1)!,
+    callCount: profiles.reduce((sum, { callCount }) => sum + callCount, 0),
+    maxMs: Math.max(...profiles.map(({ maxMs }) => maxMs)),
+    lines: profiles.flatMap(({ lines }) => Object.values(lines)),
+  };
 }
 
 /** Scripts that are known to grow wait until the others have a verdict, because their replays take longest. */

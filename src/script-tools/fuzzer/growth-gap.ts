@@ -49,8 +49,9 @@ export class GapLedger {
     this.#closed.add(id);
   }
 
-  get gaps(): readonly Gap[] {
-    return [...this.#opened]
+  /** @param more gaps to treat as opened, for this result only */
+  listOpenGaps(more: readonly (readonly [id: unknown, gap: Gap])[]): readonly Gap[] {
+    return [...new Map([...this.#opened, ...more])]
       .flatMap(([id, gap]) => (this.#closed.has(id) ? [] : gap))
       .sort((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
   }

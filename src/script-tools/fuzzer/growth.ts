@@ -174,9 +174,10 @@ export class GrowthMeter {
     testedLines: readonly Pick<LineWork, 'line' | 'command'>[] = [],
   ): readonly Gap[] {
     const { ledger, searches } = this.#stateOf(script);
-    for (const { line, command } of testedLines)
-      ledger.open(`ran ${line} ${command}`, { kind: 'not-replayed', line });
-    return [...ledger.gaps, ...searches.listGaps(script.source)];
+    const tested = testedLines.map(
+      ({ line, command }) => [`ran ${line} ${command}`, { kind: 'not-replayed', line }] as const,
+    );
+    return [...ledger.listOpenGaps(tested), ...searches.listGaps(script.source)];
   }
 
   close(): void {
