@@ -18,7 +18,7 @@ import { nameScript, nameScriptByFile } from '../../script-tools/project/origin/
 import type { RecordedCall } from '../../script-tools/recorder/call-recorder.ts';
 import { exec } from '../exec/exec.ts';
 import type { ExecOptions } from '../exec/plan.ts';
-import { collectFiles, MAX_TEST_FAILURE_CODE } from '../exec/test-run.ts';
+import { assertCanObserve, collectFiles, MAX_TEST_FAILURE_CODE } from '../exec/test-run.ts';
 import { findUnrunScripts } from '../portable/portable.ts';
 import type { RanSource } from '../portable/unrun-functions.ts';
 import { writeOutputFile } from '../terminal/output-file.ts';
@@ -150,6 +150,7 @@ async function recordCalls(
   command: readonly string[],
   options: FuzzOptions,
 ): Promise<readonly RecordedCall[]> {
+  assertCanObserve('fuzz');
   // Keep the command's output out of the JSON.
   const ownsOutput = options.format === 'json' && options.output === undefined;
   return collectFiles<RecordedCall>((directory) => {

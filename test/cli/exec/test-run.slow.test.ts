@@ -226,3 +226,26 @@ describe('--redirect', () => {
     expect((await run(['exec', '--redirect', process.execPath, '-e', source])).stdout).toBe('own\n');
   });
 });
+
+describe.concurrent('one tool under another', () => {
+  const tests = node(
+    `await new Redis(env.REDIS_URL).eval("return redis.call('GET', ARGV[1])", 0, 'undeclared')`,
+  );
+
+  it('reports the script to both', async () => {
+    const inner = [process.execPath, cli.path, 'portable', '--target', 'dragonfly', ...tests];
+    const { stdout, stderr } = await run(['profile', ...inner], 0);
+    expect(stdout).toMatch(/undeclared.*\b1 call\b/s);
+    expect(stderr).not.toContain('No script ran');
+  });
+
+  it.each([
+    ['debug', 'fuzz', "tidelock fuzz can't run under tidelock debug or play"],
+    ['portable', 'debug', "tidelock debug or play can't run under tidelock portable"],
+    ['coverage', 'coverage', "tidelock coverage can't run under tidelock coverage"],
+  ])('under %s, refuses %s', async (outer, inner, message) => {
+    const { code, stderr } = await run([outer, process.execPath, cli.path, inner, ...tests], 0);
+    expect(stderr).toContain(message);
+    expect(code).not.toBe(0);
+  });
+});

@@ -2,7 +2,7 @@
  * `tidelock debug npm test`: runs a command, and debugs its script calls one at a time. The command is paused during
  * each session, and then resumes with the reply and the writes from that session.
  */
-import { explainNothingRan, runTests, type TestRunOptions } from '../../exec/test-run.ts';
+import { assertCanObserve, explainNothingRan, runTests, type TestRunOptions } from '../../exec/test-run.ts';
 import { LineReader } from '../terminal/line-reader.ts';
 import { BufferedOutput } from './buffered-output.ts';
 import { CallQueue } from './call-queue.ts';
@@ -51,6 +51,7 @@ export async function runDebugged(
   frontEnd: DebuggerFrontEnd,
   { script, environment, signal, cwd = '.', ...options }: RunOptions,
 ): Promise<ProgramExit> {
+  assertCanObserve('debug');
   const queue = new CallQueue();
   const sessionEnd = new AbortController();
   const sessions = new CallSessions({ queue, frontEnd, script, root: cwd });
