@@ -51,14 +51,15 @@ const PACKAGES: readonly (readonly [name: RegExp, importers: RegExp])[] = [
   [/^node:(crypto|events|async_hooks|diagnostics_channel|os)$/, /^(client|locks)\//],
   [
     /^node:/,
-    /^(base\/(file|platform|package-loader|peer)|vm\/fengari|script-tools\/(?!lint)|test-tools|cli)/,
+    /^(base\/(file|platform|package-loader|peer)|vm\/fengari|script-tools\/(?!lint)|test-tools|test-runners|cli)/,
   ],
   [/^node:/, /^embedded\/(network|persistence|replication|scripting|topology|upstash)\//],
   [/^(@noble\/hashes|buffer)\//, /^base\/platform\//],
   [/^@exodus\/bytes\//, /^base\/file\/decode\.ts$/],
   [/^(commander|cli-progress)$/, /^cli\//],
   [/^(diff|js-tokens|get-tsconfig|tinyglobby|vscode|@codemirror\/|@lezer\/)/, /^(script-tools|cli)\//],
-  [/^(get-tsconfig|fast-check|resolve\.exports|ioredis|redis|vitest)$/, /^test-tools\//],
+  [/^(get-tsconfig|fast-check|resolve\.exports|ioredis|redis)$/, /^test-tools\//],
+  [/^vitest$/, /^test-runners\/vitest\//],
 ];
 
 /** Code that only certain files may use, and the alternative for the others. */

@@ -7,7 +7,8 @@ import { dirname, resolve } from 'node:path';
 import { tryOrUndefined } from '../../base/error.ts';
 import { sha1 } from '../../base/sha1.ts';
 import { oncePerProcess } from '../../test-tools/intercept/base/realm.ts';
-import { prependFile, resolveTidelockFile } from '../../test-tools/testing/runner-config.ts';
+import { resolveTidelockFile } from '../../test-tools/testing/tidelock-file.ts';
+import { prependFile } from '../runner-config.ts';
 
 export interface JestProject {
   readonly setupFiles?: readonly string[];

@@ -12,7 +12,7 @@ import {
   unsetRunnerVariables,
   withoutRunnerRedirect,
 } from '../../test-tools/testing/redirect.ts';
-import { resolveTidelockFile } from '../../test-tools/testing/runner-config.ts';
+import { resolveTidelockFile } from '../../test-tools/testing/tidelock-file.ts';
 import type { WorkerSetup } from './process.ts';
 import { type FinalProject, observeProjects } from './projects.ts';
 import { hasOptedOut, runtimeChoices } from './redirect.ts';

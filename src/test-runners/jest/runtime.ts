@@ -4,11 +4,8 @@
  */
 import { prepareToLendPassthrough } from '../../test-tools/intercept/base/registration.ts';
 import { jestLoadersByExports, legacyTimersByGlobal } from '../../test-tools/intercept/base/test-realm.ts';
-import {
-  announceOverride,
-  prependFile,
-  resolveTidelockFile,
-} from '../../test-tools/testing/runner-config.ts';
+import { resolveTidelockFile } from '../../test-tools/testing/tidelock-file.ts';
+import { announceOverride, prependFile } from '../runner-config.ts';
 import { createRuntimeWrapper } from './runtime-wrapper.ts';
 
 interface JestRuntime {

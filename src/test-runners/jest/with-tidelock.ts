@@ -4,8 +4,8 @@ import { checkImportOptions, type LuaTestOptions } from '../../script-tools/scri
 import { oncePerProcess } from '../../test-tools/intercept/base/realm.ts';
 import { servers } from '../../test-tools/testing/global-servers.ts';
 import { redirectRunner } from '../../test-tools/testing/redirect.ts';
-import { resolveTidelockFile } from '../../test-tools/testing/runner-config.ts';
 import { getTestEngine } from '../../test-tools/testing/setup.ts';
+import { resolveTidelockFile } from '../../test-tools/testing/tidelock-file.ts';
 import {
   checkInlineProject,
   type JestConfig,

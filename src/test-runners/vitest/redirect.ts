@@ -10,12 +10,8 @@ import {
   unsetRunnerVariables,
   withoutRunnerRedirect,
 } from '../../test-tools/testing/redirect.ts';
-import {
-  announceOverride,
-  hasVitestWorkspace,
-  prependFile,
-  resolveTidelockFile,
-} from '../../test-tools/testing/runner-config.ts';
+import { resolveTidelockFile } from '../../test-tools/testing/tidelock-file.ts';
+import { announceOverride, hasVitestWorkspace, prependFile } from '../runner-config.ts';
 import { onceProjectsExist } from './nested.ts';
 
 const REDIRECT_PLUGIN = 'tidelock:redirect';

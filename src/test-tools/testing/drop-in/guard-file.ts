@@ -3,7 +3,7 @@ import { currentRealm, haveTestsEnded } from '../../intercept/base/test-realm.ts
 import { servers } from '../global-servers.ts';
 import { GUARD_FILE } from '../guard/children.ts';
 import { guardTestFile } from '../guard/guard.ts';
-import { resolveTidelockFile } from '../runner-config.ts';
+import { resolveTidelockFile } from '../tidelock-file.ts';
 
 export function guardMockingFile(): void {
   const realm = currentRealm();

@@ -1,20 +1,13 @@
 /** Adds tidelock's setup files to the configuration of a test runner. */
 import { readdirSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
 import { threadId } from 'node:worker_threads';
-import { oncePerProcess } from '../intercept/base/realm.ts';
+import { oncePerProcess } from '../test-tools/intercept/base/realm.ts';
 import {
   appendToRunFile,
   findRunDirectory,
   readRunFile,
   setRunDirectory,
-} from '../intercept/base/run-directory.ts';
-
-/** Returns the absolute path of a built file, which also works in a project that doesn't depend on tidelock itself. */
-export function resolveTidelockFile(name: string): string {
-  return join(dirname(createRequire(import.meta.url).resolve('tidelock/register')), name);
-}
+} from '../test-tools/intercept/base/run-directory.ts';
 
 /** Puts a file at the start of an option that takes one file or several. */
 export function prependFile(file: string, others: string | readonly string[] = []): string[] {
