@@ -16,6 +16,7 @@ import {
   findCycle,
   findMutableModuleState,
   importsOf,
+  listWords,
   onlyReExports,
   readSources,
   type Source,
@@ -82,6 +83,29 @@ const RESTRICTED: readonly (readonly [code: RegExp, files: RegExp, instead: stri
     'add no hook beside src/base/host/host.ts',
   ],
 ];
+
+/** The parts that must not know who is watching them, each with the one file that may name a test runner or a tool. */
+const UNAWARE_PARTS: readonly (readonly [part: string, exception?: string])[] = [
+  ['vm'],
+  ['embedded', 'embedded/core/run/tool-advice.ts'],
+];
+
+/**
+ * The names of test runners and of our tools, as they appear in the result of `splitWords`. Redis and the engine have their own
+ * meanings for debug, coverage and portable, so those only count as a command or a variable.
+ */
+const WATCHER_NAMES = [
+  /\b(jest|vitest|mocha|jasmine|playwright|(node|bun) test|test worker|node env)\b/,
+  /\b(fuzz(er|ing)?|profil(er?|ing)|lint(er)?|playground|explorer?|lab|simulation|(script|under|running) tools?)\b/,
+  /\btidelock (coverage|debug|portable|play|race|exec|test|register)\b/,
+];
+
+/** Turns `isInJest`, `JEST_WORKER_ID` and `jest-worker` alike into lowercase words. */
+const splitWords = (text: string): string =>
+  text
+    .replace(/([a-z])([A-Z])/g, '$1 $2')
+    .toLowerCase()
+    .replace(/[^a-z]+/g, ' ');
 
 /** Mutable module-level variables, each with the reason why engines can't affect each other through it. */
 const SHARED_STATE: Readonly<Record<string, string>> = {
@@ -200,6 +224,20 @@ describe('imports', () => {
     expect(wrong, 'do without it, or add it to PACKAGES').toEqual([]);
   });
 });
+
+it.each(UNAWARE_PARTS)(
+  'the code in %s names no test runner or tool outside its chosen file',
+  (part, exception) => {
+    const wrong = sources
+      .filter(({ path }) => topLevelDirectoryOf(path) === part && path !== exception)
+      .flatMap((source) =>
+        listWords(source)
+          .filter(({ text }) => WATCHER_NAMES.some((name) => name.test(splitWords(text))))
+          .map(({ text, line }) => `${source.path}:${line} ${text}`),
+      );
+    expect(wrong, 'let the tool pass in what it needs, such as a ScriptObserver').toEqual([]);
+  },
+);
 
 describe('sizes and names', () => {
   it(`a directory has at most ${MAX_DIRECTORY_FILES} files`, () => {

@@ -26,6 +26,18 @@ export function onlyReExports({ tree }: Source): boolean {
   return tree.statements.every((each) => ts.isExportDeclaration(each) && each.moduleSpecifier !== undefined);
 }
 
+/** Returns a file's identifiers, strings and regular expressions, with the line of each. Comments are left out. */
+export function listWords({ tree }: Source): readonly { readonly text: string; readonly line: number }[] {
+  const words: { text: string; line: number }[] = [];
+  const visit = (node: ts.Node): void => {
+    if (ts.isMemberName(node) || ts.isLiteralExpression(node) || ts.isTemplateLiteralToken(node))
+      words.push({ text: node.text, line: tree.getLineAndCharacterOfPosition(node.getStart(tree)).line + 1 });
+    else ts.forEachChild(node, visit);
+  };
+  visit(tree);
+  return words;
+}
+
 /** The part of src that contains a file, such as `embedded`. An entry point is its own part. */
 export function topLevelDirectoryOf(path: string): string {
   return path.split('/')[0]!;

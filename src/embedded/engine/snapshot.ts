@@ -4,6 +4,7 @@ import { CommandError } from '../../base/plain/command-error.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { Core } from '../core/core.ts';
 import { Config } from '../core/parameter/config.ts';
+import { STOP_SHARING_CODE } from '../core/run/tool-advice.ts';
 import { luaScriptRunner } from './script/lua-script-runner.ts';
 
 /**
@@ -42,9 +43,7 @@ export function snapshotOf(original: Core): Snapshot {
 export function coreOfSnapshot(snapshot: Snapshot): Core {
   if (snapshot instanceof CoreSnapshot) return snapshot.core;
   if (snapshot?.kind !== 'snapshot') throw new TypeError('restore() needs a snapshot from engine.snapshot()');
-  throw new TypeError(
-    "restore() can't use a snapshot from another copy of tidelock. Under Jest, pass { shareCode: false } to withTidelock().",
-  );
+  throw new TypeError(`restore() can't use a snapshot from another copy of tidelock. ${STOP_SHARING_CODE}`);
 }
 
 /**

@@ -7,6 +7,7 @@ import { isKeyword } from '../../core/command/argument.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
 import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
+import { USE_A_DEBUGGER } from '../../core/run/tool-advice.ts';
 
 const INVALID_FLUSH_OPTION = new ErrorReply('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
 const INVALID_DEBUG_MODE = new ErrorReply('ERR Use SCRIPT DEBUG YES/SYNC/NO');
@@ -16,7 +17,7 @@ const DEBUG_IN_PIPELINE = new ErrorReply('ERR SCRIPT DEBUG must be called outsid
  * script is paused.
  */
 const DEBUG_NEEDS_CONNECTION = new ErrorReply(
-  'ERR the debugger needs an interactive connection. Use redis-cli --ldb or tidelock debug.',
+  `ERR the debugger needs an interactive connection. ${USE_A_DEBUGGER}`,
 );
 const DEBUG_MODES: Readonly<Record<string, 'copy' | 'sync' | 'no'>> = { YES: 'copy', SYNC: 'sync', NO: 'no' };
 
