@@ -41,6 +41,7 @@ const CODE_READMES = [
   'src/cli/README.md',
   'src/locks/README.md',
   'src/script-tools/README.md',
+  'src/test-runners/README.md',
   'test/locks/model/README.md',
 ];
 

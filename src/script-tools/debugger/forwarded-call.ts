@@ -1,6 +1,6 @@
 /**
  * Hands a script or function call from an engine to the parent `tidelock debug` process (see
- * script-tools/debugger/call-directory.ts). A ForwardedCall contains everything that the debugger needs to run the call on a copy.
+ * call-directory.ts). A ForwardedCall contains everything that the debugger needs to run the call on a copy.
  *
  * The debugger returns the reply and the effects, which the engine applies. So clients, replicas and the AOF get
  * exactly what the user saw, including any changes made while debugging.

@@ -1,5 +1,5 @@
 /**
- * Counts the work that a command makes redis-server do, from its cost model (see core/command/command.ts), the data
+ * Counts the work that a command makes redis-server do, from its cost model (see embedded/core/command/command.ts), the data
  * before it runs, and its reply. Our own data structures play no part.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';

@@ -92,7 +92,7 @@ export type Group =
  * - `area-search`: reads the members around a place. `pending-range` walks through a group's pending entries.
  * - `relink`: moves or unlinks a value without visiting it, so its members aren't charged.
  *
- * engine/script/command-work.ts does the counting, and cost-coverage.ts lists the commands that need no model.
+ * script-tools/profiler/command-work.ts does the counting, and cost-coverage.ts lists the commands that need no model.
  */
 export type CostModel =
   | 'list-index'
