@@ -88,6 +88,8 @@ const RESTRICTED: readonly (readonly [code: RegExp, files: RegExp, instead: stri
 const UNAWARE_PARTS: readonly (readonly [part: string, exception?: string])[] = [
   ['vm'],
   ['embedded', 'embedded/core/run/tool-advice.ts'],
+  ['client', 'client/lock/to-instance.ts'],
+  ['locks', 'locks/redlock/wiring/environment.ts'],
 ];
 
 /**
@@ -235,7 +237,7 @@ it.each(UNAWARE_PARTS)(
           .filter(({ text }) => WATCHER_NAMES.some((name) => name.test(splitWords(text))))
           .map(({ text, line }) => `${source.path}:${line} ${text}`),
       );
-    expect(wrong, 'let the tool pass in what it needs, such as a ScriptObserver').toEqual([]);
+    expect(wrong, 'let the tool pass in what it needs, such as a ScriptObserver or a Host').toEqual([]);
   },
 );
 
