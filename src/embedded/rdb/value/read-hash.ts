@@ -56,7 +56,10 @@ export function readExpiringListpack(reader: RdbReader, type: number): RdbHash {
   const expiresAtMs: number[] = [];
   for (let at = 0; at < items.length; at += 3) {
     pairs.push(items[at]!, items[at + 1]!);
-    expiresAtMs.push(Number(parseInt64(items[at + 2]!) ?? 0));
+    const atMs = parseInt64(items[at + 2]!);
+    if (atMs === undefined || atMs < 0)
+      throw reader.corruptionError('a hash field has an invalid expiry time');
+    expiresAtMs.push(Number(atMs));
   }
   return buildExpiringHash(pairs, expiresAtMs, true);
 }

@@ -92,8 +92,17 @@ describe('a compact hash of Redis 8.10', () => {
   });
 });
 
+const EARLIEST_EXPIRY = Buffer.from('00d8c32cbb030000', 'hex');
+
+// With sanitize-dump-payload, Redis 8.0 and 8.8 reply "Bad data format" to these. Without it, they usually crash.
+it.each(['soon', '', '1.5', -5])('rejects a packed hash whose field expires at %j', (expiry) => {
+  const hash = join(EARLIEST_EXPIRY, listpack('f', 'v', expiry));
+  const problem = 'a hash field has an invalid expiry time';
+  expect(() => new Engine().call('RESTORE', 'k', 0, payloadOf(12, 25, hash))).toThrow('ERR Bad data format');
+  expect(() => read(fileOf('REDIS0012', 25, 'k', hash))).toThrow(problem);
+});
+
 describe('a key whose type tidelock lacks', () => {
-  const EARLIEST_EXPIRY = Buffer.from('00d8c32cbb030000', 'hex');
   const EMPTY_ROARING_BITMAP = join(8, Buffer.alloc(8));
 
   describe.each([
