@@ -10,8 +10,9 @@ import { savedScriptPath, saveScripts } from '../../script-tools/project/origin/
 import type { LocatedScript } from '../../script-tools/project/origin/script-locator.ts';
 import { reportFatalError } from '../terminal/output.ts';
 import { describeDebugCommand } from './debug-command.ts';
+import { keepClosestFiles, ratePath } from './match-path.ts';
 import { findMeaning, mayRaise } from './meaning.ts';
-import { type CountedMention, keepClosestFiles, MAX_MENTIONS, type Mention, ratePath } from './mention.ts';
+import { type CountedMention, MAX_MENTIONS, type Mention } from './mention.ts';
 import { LogParser } from './parse-log.ts';
 import { describeMissingLog, findLogs, readLogs } from './read-logs.ts';
 import { type Candidate, type LineChecks, ScriptSearch } from './script-search.ts';
