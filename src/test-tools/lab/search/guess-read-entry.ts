@@ -7,19 +7,23 @@ export const RESOURCE = 'r1';
 export function formatReadEntry({ key, type }: WrittenKey, writes: readonly WrittenKey[]): string {
   const index = key.lastIndexOf(RESOURCE);
   const [prefix, suffix] = [key.slice(0, index), key.slice(index + RESOURCE.length)];
-  const field = type === 'hash' ? findHolderField(writes) : undefined;
-  const conditions = [
-    ...(prefix === '' ? [] : [`key.startsWith(${quote(prefix)})`]),
-    ...(suffix === '' ? [] : [`key.endsWith(${quote(suffix)})`]),
-    ...(field === undefined ? [] : [`name === ${quote(field)}`]),
-  ];
-  const bounds = suffix === '' ? `${prefix.length}` : `${prefix.length}, -${suffix.length}`;
-  const resource = key === RESOURCE ? 'key' : `key.slice(${bounds})`;
-  const expiry = type === 'zset' ? ', expiresAtMs: Number(value)' : '';
-  const lock = `{ resource: ${resource}, holder: ${field === undefined ? 'name' : 'value'}${expiry} }`;
-  const parameters = type === 'zset' ? 'name, value, ttlMs' : field === undefined ? 'name' : 'name, value';
-  const body = conditions.length === 0 ? lock : `${conditions.join(' && ')} ? ${lock} : undefined`;
+  const entryWrites = writes.filter((each) => each.key === key);
+  const { parameters, properties, guard } = guessEntryLayout(type, entryWrites);
+  const guards = [prefix && `key.startsWith(${quote(prefix)})`, suffix && `key.endsWith(${quote(suffix)})`];
+  const condition = [...guards, guard].filter(Boolean).join(' && ');
+  const resource = key === RESOURCE ? 'key' : `key.slice(${prefix.length}${suffix && `, -${suffix.length}`})`;
+  const lock = `{ resource: ${resource}, ${properties} }`;
+  const body = condition === '' ? lock : `${condition} ? ${lock} : undefined`;
   return `readEntry: (key, { ${parameters} }) => (${body}),`;
+}
+
+/** Returns the fragments of `readEntry` that depend on where an entry stores its holder. */
+function guessEntryLayout(type: string, writes: readonly WrittenKey[]) {
+  if (type === 'zset')
+    return { parameters: 'name, value, ttlMs', properties: 'holder: name, expiresAtMs: Number(value)' };
+  const field = type === 'hash' ? findHolderField(writes) : undefined;
+  if (field === undefined) return { parameters: 'name', properties: 'holder: name' };
+  return { parameters: 'name, value', properties: 'holder: value', guard: `name === ${quote(field)}` };
 }
 
 /**

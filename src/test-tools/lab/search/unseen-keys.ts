@@ -55,13 +55,9 @@ function suggestFix(writes: readonly WrittenKey[], action: string): string {
   const collection = writes.find(({ key, entries }) => key.includes(RESOURCE) && entries.length > 0);
   if (collection === undefined)
     return "Return the resource and holder from readLock for a string that is written with SET, or from readEntry for a hash, set or sorted set. The lab can't watch a counter or a list.";
-  const line = formatReadEntry(
-    collection,
-    writes.filter(({ key }) => key === collection.key),
-  );
   const caveat =
     collection.type === 'zset'
       ? ' It takes the score for a deadline. If that is the time of the write, add ttlMs.'
       : '';
-  return `Check this line against your lock, and ${action}.${caveat}\n  ${line}`;
+  return `Check this line against your lock, and ${action}.${caveat}\n  ${formatReadEntry(collection, writes)}`;
 }
