@@ -6,11 +6,11 @@ import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { makeSandboxes } from '../../script-tools/lint/sandbox/globals.ts';
 import { tidelockCommand } from '../../script-tools/project/origin/plug-n-play.ts';
 import { readSignature } from '../../script-tools/typed-script/signature/signature.ts';
-import type { Mention } from './mention.ts';
+import type { LoggedCall, LoggedScript } from './mention.ts';
 
 /** Uses the keys and arguments from the log if it has them all, and otherwise the names that the script gives them. */
 export function describeDebugCommand(
-  { functionName, operands, isTruncated, isUnquoted }: Mention,
+  { functionName, operands, isTruncated, isUnquoted }: LoggedScript & LoggedCall,
   script: { readonly path: string; readonly source: ByteString },
   isWindows = process.platform === 'win32',
 ): readonly string[] {

@@ -12,7 +12,7 @@ import { reportFatalError } from '../terminal/output.ts';
 import { describeDebugCommand } from './debug-command.ts';
 import { keepClosestFiles, ratePath } from './match-path.ts';
 import { findMeaning, mayRaise } from './meaning.ts';
-import { type CountedMention, MAX_MENTIONS, type Mention } from './mention.ts';
+import { type CountedMention, type LoggedScript, MAX_MENTIONS, type Mention } from './mention.ts';
 import { LogParser } from './parse-log.ts';
 import { describeMissingLog, findLogs, readLogs } from './read-logs.ts';
 import { type Candidate, type LineChecks, ScriptSearch } from './script-search.ts';
@@ -108,14 +108,14 @@ async function readMentions(
   );
 }
 
-const isAnonymous = ({ sha1, functionName, prefix }: Mention): boolean =>
+const isAnonymous = ({ sha1, functionName, prefix }: LoggedScript): boolean =>
   (sha1 ?? functionName ?? prefix) === undefined;
 
 /** A file and line identify a script, unless the log's SHA1 shows that the server ran another version of it. */
 const isGuess = (mention: Mention, { isFoundByFile, isLineMatched }: Match): boolean =>
   isFoundByFile ? mention.sha1 !== undefined || !isLineMatched : isAnonymous(mention);
 
-const isFoundBySha1 = ({ sha1 }: Mention, { isFoundByFile }: Candidate): boolean =>
+const isFoundBySha1 = ({ sha1 }: LoggedScript, { isFoundByFile }: Candidate): boolean =>
   sha1 !== undefined && !isFoundByFile;
 
 const linesOf = (source: ByteString): readonly string[] => toText(source).split(LINE_BREAK);
@@ -179,7 +179,7 @@ function findFailedLine(
 }
 
 /** Returns the line that registers the function, or else the main file's first line of code. */
-function findFirstLine({ functionName }: Mention, script: LocatedScript): number {
+function findFirstLine({ functionName }: LoggedScript, script: LocatedScript): number {
   const name = functionName && (stripVersionSuffix(functionName) ?? functionName);
   const main = script.origins.at(-1)?.file;
   const index = linesOf(script.source).findIndex((code, i) =>
@@ -242,7 +242,7 @@ function formatResult(mention: CountedMention, matches: readonly Match[], root: 
 }
 
 function describeIncompleteLibraries(
-  { functionName }: Mention,
+  { functionName }: LoggedScript,
   search: ScriptSearch,
   root: string,
 ): readonly string[] {

@@ -1,18 +1,24 @@
 /** A log's mentions of a script, and the counting of repeated ones. */
 import { findMeaning } from './meaning.ts';
 
-/** One script, or one line of it. Valkey 9.1 doesn't say which script failed, so a mention may have only a line. */
-export interface Mention {
+/** The script that a log names. Valkey 9.1 doesn't say which script failed, so all three fields may be missing. */
+export interface LoggedScript {
   readonly sha1?: string | undefined;
   readonly functionName?: string | undefined;
   /** The start of the text that was passed to EVAL. The slow log keeps 128 bytes of it. */
   readonly prefix?: string | undefined;
+}
+
+interface LoggedError {
   readonly line?: number | undefined;
   /** Set for an error of Dragonfly, some versions of which report the line after the one that failed. */
   readonly mayBeOneLineLate?: true | undefined;
   /** Set if a typed function has replaced `user_script` with a file. `line` is then a line of that file. */
   readonly file?: string | undefined;
   readonly message?: string | undefined;
+}
+
+export interface LoggedCall {
   /** The number of keys, the keys and the arguments, if the log has all of them. */
   readonly operands?: readonly string[] | undefined;
   /** Whether the log has the command, but has shortened it or left parts out. */
@@ -23,9 +29,9 @@ export interface Mention {
   readonly durationMs?: number | undefined;
 }
 
-export interface CountedMention extends Mention {
-  readonly count: number;
-}
+/** A log entry may contain any of these parts. For example, ioredis attaches the call to its error. */
+export type Mention = LoggedScript & LoggedError & LoggedCall;
+export type CountedMention = Mention & { readonly count: number };
 
 export const MAX_MENTIONS = 1_000;
 
@@ -55,7 +61,7 @@ export class MentionCounter {
   }
 }
 
-export function identify(name: string | undefined): Mention {
+export function identify(name: string | undefined): LoggedScript {
   if (name === undefined) return {};
   return /^[\da-f]{40}$/i.test(name) ? { sha1: name.toLowerCase() } : { functionName: name };
 }

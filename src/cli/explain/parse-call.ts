@@ -3,7 +3,7 @@ import { bytes, fromText } from '../../base/bytes.ts';
 import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
 import { SourceFile } from '../../script-tools/project/embedded/source/file-position.ts';
 import { decodeStringLiteral } from '../../script-tools/project/embedded/source/string-literal.ts';
-import { identify, type Mention } from './mention.ts';
+import { identify, type LoggedCall, type LoggedScript } from './mention.ts';
 
 export const COMMAND_PATTERN = /\b(evalsha|eval|fcall)(?:_ro)?(?=["'\s]|$)/gi;
 /** Matches the next word of a command: a string, a number or a Buffer. `+` continues a word. */
@@ -21,7 +21,7 @@ const ADDRESS_PATTERN = /^(?:[\d.]{7,}|\[[\da-f:.]+\]|\/\S+):\d+$/;
 const TRUNCATION_PATTERN = /(?:\.\.\. ?)?\(\d+ more (?:bytes|arguments)\)/;
 
 /** Parses the text after a command's name. */
-export function parseCall(command: string, after: string): Mention | undefined {
+export function parseCall(command: string, after: string): (LoggedScript & LoggedCall) | undefined {
   // Without quotes, the script's own line breaks look like the ends of arguments.
   const truncated = command === 'eval' && /^\n([\s\S]{128})\.\.\. \(\d+ more bytes\)/.exec(after)?.[1];
   if (truncated) return { prefix: truncated, isTruncated: true };
@@ -51,7 +51,7 @@ export function describeCall(
   command: string,
   [name = '', ...words]: readonly string[],
   hasEnd: boolean,
-): Mention | undefined {
+): (LoggedScript & LoggedCall) | undefined {
   const hasKeyCount = /^\d+$/.test(words[0] ?? '');
   const text = words.join(' ');
   const isIntact = !TRUNCATION_PATTERN.test(text) && !text.includes(REPLACEMENT_CHARACTER);
