@@ -283,8 +283,8 @@ export const PATCHES_BY_FILE: Readonly<Record<string, readonly Patch[]>> = {
       replace: 'fs.lasttarget = -1;',
     },
     {
-      reason:
-        "Node 22's optimiser can miscompile the two comparisons, so that `local a, b = ...` sets b to nil",
+      // The language server and the debug adapter run on the editor's Node, which may be 22.
+      reason: 'Node 22 can miscompile the two comparisons, so that `local a, b = ...` sets b to nil',
       find: 'return k === expkind.VCALL || k === expkind.VVARARG;',
       replace: 'return ((1 << k) & ((1 << expkind.VCALL) | (1 << expkind.VVARARG))) !== 0;',
     },
