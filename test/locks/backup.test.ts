@@ -1,12 +1,12 @@
 /** The backup copies of locks, in the cases that the model checker doesn't cover. */
 import { Cluster as IoredisCluster } from 'ioredis';
-import { expect, it, onTestFinished } from 'vitest';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { Cluster } from '../../src/embedded/topology/cluster.ts';
 import { Engine, manualClock } from '../../src/index.ts';
 import DropIn, { Lock as DropInLock } from '../../src/node-redlock.ts';
 import { LockLost, Redlock } from '../../src/redlock.ts';
 import { until } from '../support/until.ts';
-import { captureWarnings } from '../support/warnings.ts';
+import { allowWarning, expectWarning } from '../support/warnings.ts';
 import { LAST_RELEASE } from './redlock/released/index.ts';
 
 const KINDS = [
@@ -55,6 +55,9 @@ async function evictingCluster(policy = 'volatile-lru') {
   };
   return { clock, cluster, connect, backups: () => cluster.nodes.flatMap(({ engine }) => backupsIn(engine)) };
 }
+
+// Many tests end with a lock that is still held.
+beforeEach(() => allowWarning('TIDELOCK_SHUTDOWN'));
 
 it('removes the backups of expired locks, even while the clock stands still', async () => {
   const { clock, engine, connect } = createEngine();
@@ -220,6 +223,7 @@ it('leaves no backup behind when it passes a lock on to a waiter of the last rel
 });
 
 it('waits after allkeys-lru has evicted the record, even if CONFIG RESETSTAT has hidden that', async () => {
+  expectWarning('TIDELOCK_EVICTION');
   const { engine, connect } = createEngine();
   await connect().acquire('job');
   engine.call('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru', 'maxmemory', '1');
@@ -229,7 +233,7 @@ it('waits after allkeys-lru has evicted the record, even if CONFIG RESETSTAT has
 });
 
 it('only waits for an unused hash slot until a grace period after the last eviction, also in a new process', async () => {
-  captureWarnings('TIDELOCK_EVICTION');
+  expectWarning('TIDELOCK_EVICTION');
   const { clock, cluster, connect } = await evictingCluster('allkeys-lru');
   const evictAll = () => {
     for (const { engine } of cluster.nodes) {
@@ -254,7 +258,7 @@ it('only waits for an unused hash slot until a grace period after the last evict
 });
 
 it("doesn't take an eviction for the loss of a whole node, which would make it check every hash slot", async () => {
-  captureWarnings('TIDELOCK_EVICTION');
+  expectWarning('TIDELOCK_EVICTION');
   const { clock, cluster, connect } = await evictingCluster('allkeys-lru');
   for (const { engine } of cluster.nodes) engine.call('CONFIG', 'RESETSTAT');
   await expect(connect().tryAcquire('order:0')).rejects.toThrow('evicted');

@@ -7,7 +7,8 @@
  * that the new servers never see. `Deployment` checks the two safety properties at every grant.
  */
 import * as fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
+import { allowWarning } from '../support/warnings.ts';
 import {
   Client,
   Deployment,
@@ -117,6 +118,9 @@ function move(carried: string, checked: string) {
 }
 
 const parameters = runParameters(10);
+
+// Some of the generated runs meet a server without lock data.
+beforeEach(() => allowWarning('TIDELOCK_NEW_SERVER'));
 
 it('a lock has one holder and increasing tokens if each deployment adds or removes one server', () =>
   fc.assert(locksAreCorrect(1), {

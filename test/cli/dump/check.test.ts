@@ -8,6 +8,7 @@ import { AofDirectory } from '../../../src/embedded/persistence/aof/aof-director
 import { type CheckedFile, checkAof, repairAof } from '../../../src/embedded/persistence/aof/check-aof.ts';
 import { type Disk, realDisk } from '../../../src/embedded/persistence/disk/disk.ts';
 import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { expectWarning } from '../../support/warnings.ts';
 import { encodeCommands } from '../../support/wire/encode-commands.ts';
 
 const MANIFEST = join('appendonlydir', 'appendonly.aof.manifest');
@@ -50,6 +51,7 @@ it.each([
   { damaged: 'appendonly.aof', given: '.', list: ['kept'], later: [] },
   { damaged: 'appendonly.aof', given: 'appendonly.aof', list: ['kept'], later: [] },
 ])('check --fix $given keeps only the writes before the damage in $damaged', async (row) => {
+  if (row.damaged === 'appendonly.aof') expectWarning('TIDELOCK_FILE_KEPT');
   const { damaged, given, list, later } = row;
   const files = { ...(later.length > 0 ? createAofFiles() : {}), [damaged]: DAMAGED };
   const dir = createDataDirectory(files);

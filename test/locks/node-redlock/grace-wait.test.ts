@@ -1,9 +1,10 @@
 /** Calls of the drop-in during a grace period or an outage, and the order of its commands. */
-import { describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import Redlock, { ExecutionError, Lock, LockError, type Settings } from '../../../src/node-redlock.ts';
 import { LockUnavailable } from '../../../src/redlock.ts';
 import { dropInFixture } from '../../support/redlock/drop-in.ts';
 import { advanceTime, advanceUntilSettled, flushPending } from '../../support/redlock/quorum.ts';
+import { expectWarning } from '../../support/warnings.ts';
 
 async function restarted(servers: number, settings: Settings = {}, maxQueueMs?: number) {
   const all = dropInFixture(servers);
@@ -19,6 +20,8 @@ async function restarted(servers: number, settings: Settings = {}, maxQueueMs?: 
 }
 
 describe.each([1, 3])('after %i servers have restarted without their data', (servers) => {
+  beforeEach(() => expectWarning('TIDELOCK_NEW_SERVER'));
+
   it.each([0, 10])(
     'a call with retryCount: %i waits for the grace period, and reports no error',
     async (retryCount) => {
@@ -52,6 +55,8 @@ describe.each([1, 3])('after %i servers have restarted without their data', (ser
 });
 
 describe('with a client that is configured to fail fast', () => {
+  beforeEach(() => expectWarning('TIDELOCK_NEW_SERVER'));
+
   const ADVICE = /grace period, for \d+ s more\. .*restart: 'nothing' turns the grace period off/;
 
   it('a call without retries fails at once, and its message says how to turn the grace period off', async () => {
@@ -90,6 +95,7 @@ describe('with a client that is configured to fail fast', () => {
 });
 
 it('a call whose client quits during the grace period fails soon, and leaves no lock behind', async () => {
+  expectWarning('TIDELOCK_NEW_SERVER');
   const { trueClock, node, rival } = await restarted(1);
   const call = rival.acquire(['b'], 30_000);
   await advanceTime(trueClock, 1_000, 50);

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { Engine, manualClock } from '../../../src/index.ts';
 import NodeRedlock from '../../../src/node-redlock.ts';
 import { LockUnavailable, Redlock, redisFence } from '../../../src/redlock.ts';
+import { expectWarning } from '../../support/warnings.ts';
 
 function createQuorum(rates = [1, 1, 1]) {
   const time = manualClock();
@@ -82,6 +83,7 @@ it.each([
 ] as const)(
   'after a $fault, the holder keeps its lock and others wait $graceMs ms',
   async ({ fault, graceMs }) => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { time, engines, locks, rival } = createQuorum([1]);
     const lock = await locks.acquire('order', { renew: true });
     const startMs = time.nowMs();

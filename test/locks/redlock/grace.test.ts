@@ -1,5 +1,5 @@
 /** One Redis with default options: what happens to locks when it loses data. */
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { tokenFromClock } from '../../../src/locks/redlock/core/token-clock.ts';
@@ -11,6 +11,7 @@ import {
   type Node,
   serviceFixture,
 } from '../../support/redlock/quorum.ts';
+import { allowWarning, expectWarning } from '../../support/warnings.ts';
 
 const NO_WAIT = { waitMs: 0 };
 const HOUR_MS = 3_600_000;
@@ -38,6 +39,9 @@ const DATA_LOSSES: readonly (readonly [string, (node: Node) => () => void])[] = 
 const withoutReconnectEvents = ({ onReconnect: _, ...instance }: Instance): Instance => instance;
 
 describe.each(DATA_LOSSES)('after %s', (_, prepare) => {
+  // Only an empty server causes this, and only if a caller meets its grace period.
+  beforeEach(() => allowWarning('TIDELOCK_NEW_SERVER'));
+
   async function restarted(ttlMs: number, wrap?: typeof withoutReconnectEvents) {
     const fixture = serviceFixture();
     const [rival, holder] = [await warmedUp(fixture.pod()), await warmedUp(fixture.pod({}, wrap))];
@@ -206,6 +210,7 @@ it('a holder whose event loop is blocked for 30 s keeps a lock with a TTL of 60 
 
 describe('clients with different values of maxTtlMs', () => {
   it('all wait for the largest value after a restart, and a lowered value applies from the second restart on', async () => {
+    expectWarning('TIDELOCK_OTHER_SETUP');
     const { trueClock, node, pod } = serviceFixture();
     const short = await warmedUp(pod({ maxTtlMs: 1_000 }, withoutReconnectEvents));
     await warmedUp(pod({ maxTtlMs: 20_000 }, withoutReconnectEvents));
@@ -226,6 +231,8 @@ describe('clients with different values of maxTtlMs', () => {
   });
 
   it('extend the grace period to the largest value when they reconnect to a server that restarted empty', async () => {
+    expectWarning('TIDELOCK_OTHER_SETUP');
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { node, pod } = serviceFixture();
     const short = await warmedUp(pod({ maxTtlMs: 1_000 }));
     await warmedUp(pod({ maxTtlMs: 60_000 }));
@@ -238,6 +245,7 @@ describe('clients with different values of maxTtlMs', () => {
   });
 
   it('learn of a loss that a client with a smaller value has noticed too late for its own grace period', async () => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { trueClock, node, pod } = serviceFixture();
     const witness = await warmedUp(pod());
     await advanceTime(trueClock, 10);
@@ -266,6 +274,7 @@ describe('clients with different values of maxTtlMs', () => {
     ['has exited during its grace period', { exits: true }],
     ['has started its grace period after their check', { isCheckedFirst: true }],
   ])('wait for an emptied server of three, although a client with a lower value %s', async (_, story) => {
+    if (story.isCheckedFirst) expectWarning('TIDELOCK_OTHER_SETUP');
     const { trueClock, nodes, node, pod } = serviceFixture(3);
     const long = { maxTtlMs: 60_000, spareAfterMs: 0 };
     const refused = new Set<string>();
@@ -370,6 +379,7 @@ describe('with quarantineNewServers', () => {
   ])(
     'an empty server that %s grants its first lock only after a full grace period',
     async (_, uptimeMs, given) => {
+      expectWarning('TIDELOCK_NEW_SERVER');
       const { trueClock, pod } = serviceFixture();
       trueClock.advance(uptimeMs);
       const { value, tookMs } = await advanceUntilSettled(trueClock, pod(given).acquire('job'), 100);
@@ -379,6 +389,7 @@ describe('with quarantineNewServers', () => {
   );
 
   it('an empty server has its grace period even if a client without the option came first', async () => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { pod } = serviceFixture();
     await pod().using('first', () => {});
     await expect(pod(options).acquire('job', NO_WAIT)).rejects.toThrow('grace period');
@@ -405,6 +416,7 @@ it.each([
 ])(
   "with %i servers, the error says how to avoid the pause, and that quarantineNewServers overrides restart: 'nothing'",
   async (servers, advice) => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { pod, trueClock } = serviceFixture(servers);
     const locks = pod({ restart: 'nothing', quarantineNewServers: true });
     const { value } = await advanceUntilSettled(trueClock, locks.acquire('job', NO_WAIT));

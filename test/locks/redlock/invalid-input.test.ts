@@ -4,6 +4,7 @@ import type { World } from '../../../src/base/world.ts';
 import { LockLost } from '../../../src/locks/redlock/error.ts';
 import type { LockOptions, RedlockOptions } from '../../../src/locks/redlock/option.ts';
 import { advanceUntilSettled, flushPending, quorumFixture } from '../../support/redlock/quorum.ts';
+import { expectWarning } from '../../support/warnings.ts';
 
 const TTL = { ttlMs: 1_000 } as const;
 
@@ -85,6 +86,7 @@ describe('invalid input', () => {
   );
 
   it('close leaves the held locks to expire, and makes later calls reject', async () => {
+    expectWarning('TIDELOCK_SHUTDOWN');
     const { nodes, client } = quorumFixture(3);
     const locks = client();
     const lock = await locks.acquire('a');
@@ -96,6 +98,7 @@ describe('invalid input', () => {
   });
 
   it('close leaves no timer running', async () => {
+    expectWarning('TIDELOCK_SHUTDOWN');
     const { trueClock, nodes, client } = quorumFixture(3);
     const live = new Set<object>();
     const world: World = {

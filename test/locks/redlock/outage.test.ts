@@ -10,6 +10,7 @@ import {
   flushPending,
   serviceFixture,
 } from '../../support/redlock/quorum.ts';
+import { expectWarning } from '../../support/warnings.ts';
 
 describe.each([1, 3])('on %i servers', (count) => {
   it.each([
@@ -153,6 +154,7 @@ it('one tryAcquire succeeds when three processes split the votes of three server
   const pods = [1, 2, 3].map((near) =>
     pod({ spareAfterMs: 0 }, (instance) => ({
       name: instance.name,
+      isEngine: true,
       evaluate: async (...call) => {
         await new Promise((resolve) =>
           trueClock.setTimer(() => resolve(0), instance.name === `node-${near}` ? 1 : 2),
@@ -182,6 +184,7 @@ describe('close', () => {
   }
 
   it('aborts the signal of every kind of lock, and keeps it until its holder releases it', async () => {
+    expectWarning('TIDELOCK_SHUTDOWN');
     const { pod } = serviceFixture();
     const locks = pod();
     const held = await Promise.all([
@@ -214,6 +217,7 @@ describe('close', () => {
   ])(
     'with the options %o, leaves the lock of a callback that never returns to expire after %i ms',
     async (options, ms) => {
+      expectWarning('TIDELOCK_SHUTDOWN');
       const { trueClock, node, locks, result } = await running(60_000);
       expect((await advanceUntilSettled(trueClock, locks.close(options), 100)).tookMs).toBe(ms);
       expect([node.holder('job'), (await advanceUntilSettled(trueClock, result, 100)).value]).toEqual([
@@ -251,6 +255,7 @@ describe('close with waitForLocks', () => {
   });
 
   it('leaves a lock from acquire to expire after timeoutMs', async () => {
+    expectWarning('TIDELOCK_SHUTDOWN');
     const { trueClock, node, pod } = serviceFixture();
     const locks = pod();
     await locks.acquire('job');

@@ -1,5 +1,5 @@
 /** Wherever the locks call the application's code, a throw may fail that call, but must leave the locks usable. */
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
 import { DEFAULT_LIMITS } from '../../../src/locks/redlock/instance/limit.ts';
 import { QuorumLocks } from '../../../src/locks/redlock/wiring/quorum-locks.ts';
@@ -7,6 +7,7 @@ import DropIn from '../../../src/node-redlock.ts';
 import type { LockOptions, LockTelemetry } from '../../../src/redlock.ts';
 import { quickSample } from '../../support/quick-sample.ts';
 import { flushPending, serviceFixture } from '../../support/redlock/quorum.ts';
+import { captureWarnings } from '../../support/warnings.ts';
 
 const KINDS: readonly LockOptions[] = [{}, { fair: true }, { shared: true }, { permits: 1 }];
 const HOOKS = [
@@ -43,8 +44,7 @@ function hookTelemetry(call: (hook: string) => undefined): LockTelemetry {
 it.each(quickSample(HOOKS, 4))(
   'every name can be locked again after %s has thrown for a while',
   async (failing) => {
-    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
+    const warnings = captureWarnings();
     const { trueClock: clock, node, pod } = serviceFixture();
     const fail = vi.fn((): undefined => {
       throw new Error('not connected');
@@ -79,7 +79,7 @@ it.each(quickSample(HOOKS, 4))(
     await clock.advanceAsync(15_000);
 
     expect(fail).toHaveBeenCalled();
-    expect(warn).toHaveBeenCalledTimes(isTelemetry ? 1 : 0);
+    expect(warnings).toHaveLength(isTelemetry ? 1 : 0);
     fail.mockImplementation(() => undefined);
     await clock.advanceUntil(Promise.all(useAll(1_000)));
     expect([locks.counters.held, locks.work.callbackCount]).toEqual([0, 0]);

@@ -149,7 +149,7 @@ it("the fence's table of 0.12 rejects a smaller token, and admits a larger one",
   await expect(fence.enter(lock)).rejects.toBeInstanceOf(StaleToken);
 
   const { locks, settle } = restore(fixtureOf('0.12.0'));
-  const later = await settle(locks.acquire('job'));
+  await using later = await settle(locks.acquire('job'));
   const entry = await fence.enter(later);
   expect(await entry.transaction(async () => 'written')).toBe('written');
   expect(await select('SELECT token FROM tidelock_fences')).toEqual([{ token: later.token }]);

@@ -11,6 +11,7 @@ import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../src/base/world.ts';
 import { ModuleGraph } from '../../../src/test-tools/simulation/module-graph.ts';
 import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { allowWarning } from '../../support/warnings.ts';
 
 const here = fileURLToPath(import.meta.url);
 const directory = createTemporaryDirectory();
@@ -174,9 +175,11 @@ describe('a simulated process', () => {
     ["return require('fs').statSync(__filename) instanceof require('fs').Stats", true],
     ["return require('perf_hooks').createHistogram().count", 0],
     ["return require('punycode').toASCII('ü')", 'xn--tda'],
-  ])('gets the parts of Node that do no I/O: %s', (body, value) =>
-    expect(run(`const net = require('net'); module.exports = (() => { ${body} })()`)).toBe(value),
-  );
+  ])('gets the parts of Node that do no I/O: %s', (body, value) => {
+    // Node has deprecated punycode.
+    allowWarning('DEP0040');
+    expect(run(`const net = require('net'); module.exports = (() => { ${body} })()`)).toBe(value);
+  });
 
   it.each(['domain', 'node:repl'])('throws when requiring %s, which would affect the real process', (name) =>
     expect(() => run(`require('${name}')`)).toThrow(`requires ${name}, which the lab does not simulate`),

@@ -8,6 +8,7 @@ import { Redlock } from '../../../src/redlock.ts';
 import { Servers } from '../../../src/test-tools/testing/servers.ts';
 import { setUpTestServer } from '../../../src/test-tools/testing/setup.ts';
 import { restoreFetchAfterFile } from '../../support/restore-fetch.ts';
+import { expectWarning } from '../../support/warnings.ts';
 
 restoreFetchAfterFile();
 
@@ -118,11 +119,13 @@ it.each(['kill', 'stall'] as const)(
     await servers[fault](HOST);
     servers.reset();
     await redis.ping();
-    expect(await locks.tryAcquire('order')).toBeDefined();
+    await using lock = await locks.tryAcquire('order');
+    expect(lock).toBeDefined();
   },
 );
 
 it('servers.reset() ends the grace period after a restart, and a restart keeps the configured password', async () => {
+  expectWarning('TIDELOCK_NEW_SERVER');
   servers.at();
   servers.configure({ password: 'secret' });
   onTestFinished(() => servers.configure({}));
@@ -136,7 +139,8 @@ it('servers.reset() ends the grace period after a restart, and a restart keeps t
   });
   expect(servers.at().call('CONFIG', 'GET', 'requirepass')).toEqual({ requirepass: 'secret' });
   servers.reset();
-  expect(await locks.tryAcquire('order')).toBeDefined();
+  await using lock = await locks.tryAcquire('order');
+  expect(lock).toBeDefined();
 });
 
 it('the server behind REDIS_URL runs again after a test that has killed it, with its earlier data', async () => {
@@ -178,7 +182,8 @@ it.each(['restart', 'failover'] as const)(
     await servers[fault](HOST);
     servers.reset();
     await redis.ping();
-    expect(await locks.tryAcquire('order')).toBeDefined();
+    await using lock = await locks.tryAcquire('order');
+    expect(lock).toBeDefined();
   },
 );
 

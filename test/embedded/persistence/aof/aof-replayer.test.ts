@@ -8,6 +8,7 @@ import { checkPath } from '../../../../src/cli/dump/check.ts';
 import { AofFileError, Engine, type LoadReport } from '../../../../src/index.ts';
 import { IS_WINDOWS } from '../../../support/platform.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
+import { captureWarnings, expectWarning } from '../../../support/warnings.ts';
 import { encodeCommands } from '../../../support/wire/encode-commands.ts';
 
 const FIRST = encodeCommands('SELECT 0', 'SET first 1');
@@ -71,10 +72,9 @@ it('skips and reports commands that cannot be applied with skip-unsupported-data
 
 it('emits a process warning about skipped data if no callback receives the report', async () => {
   writeFileSync(file, FIRST + encodeCommands('NEWCOMMAND a'));
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
+  const warnings = captureWarnings();
   await (await Engine.open({ dir, ...SKIP })).close();
-  expect(warn.mock.calls.map(([message]) => message)).toEqual([expect.stringContaining('NEWCOMMAND')]);
+  expect(warnings).toEqual([expect.stringContaining('NEWCOMMAND')]);
 });
 
 it('rejects SELECT 20 in an AOF even with skip-unsupported-data, but `tidelock check` accepts it', async () => {
@@ -156,6 +156,7 @@ it.each([
 it.each([true, false])(
   'stored functions load at startup even on a machine slow enough to exceed the load timeout (appendonly: %s)',
   async (appendonly) => {
+    if (!appendonly) expectWarning('TIDELOCK_FILE_KEPT');
     const library = `#!lua name=slow
     local sum = 0 for i = 1, 1e6 do sum = sum + 1 end
     redis.register_function('sum', function() return sum end)`;

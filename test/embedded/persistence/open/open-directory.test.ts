@@ -5,6 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { resolveDataPath } from '../../../../src/cli/data/data-path.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
+import { expectWarning } from '../../../support/warnings.ts';
 import {
   AOF,
   DIVERGE,
@@ -154,6 +155,7 @@ describe('turning the AOF off', () => {
 });
 
 it('turning the AOF on keeps an AOF that was copied into the directory meanwhile', async () => {
+  expectWarning('TIDELOCK_FILE_KEPT');
   const [dir, other] = [createTemporaryDirectory(), createTemporaryDirectory()];
   await tidelock(other, true, 'SET k aof');
   await using engine = await Engine.open({ dir });

@@ -1,8 +1,12 @@
 /** A few seconds of random walks through the model of the locks. */
-import { it } from 'vitest';
+import { beforeEach, it } from 'vitest';
 import { quickOrSlow } from '../../../support/quick-sample.ts';
 import { SEED } from '../../../support/seed.ts';
+import { allowWarning } from '../../../support/warnings.ts';
 import { expectWalksToPass } from './check.ts';
+
+// Some walks draw clients that differ in maxTtlMs.
+beforeEach(() => allowWarning('TIDELOCK_OTHER_SETUP'));
 
 it(`random walks through the model break no invariant and no guarantee (seed ${SEED})`, () =>
   expectWalksToPass(Number(SEED), quickOrSlow(5, 40)));

@@ -1,15 +1,14 @@
 /** The forms in which the lock calls take their options, and the errors for options that can't apply. */
 
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/index.ts';
 import { type Lock, LockUnavailable, Redlock } from '../../../../src/redlock.ts';
+import { captureWarnings } from '../../../support/warnings.ts';
 
 type Method = 'acquire' | 'tryAcquire' | 'using' | 'tryUsing';
 const METHODS: readonly Method[] = ['acquire', 'tryAcquire', 'using', 'tryUsing'];
 
 const createLocks = (options = {}) => new Redlock([new Engine({ clock: 'manual' })], options);
-const watchWarnings = () => vi.spyOn(process, 'emitWarning').mockImplementation(() => {}).mock.calls;
-afterEach(() => void vi.restoreAllMocks());
 
 /** Returns how long the lock was valid for, or undefined if it was taken. */
 async function take(locks: Redlock, method: Method, args: readonly unknown[]): Promise<number | undefined> {
@@ -30,7 +29,7 @@ describe.each(METHODS)('%s', (method) => {
     ['an undefined TTL and an object', [undefined, semaphore], 9_898],
     ['two objects', [{ ttlMs: 5_000, permits: undefined }, semaphore], 4_948],
   ])('follows the options in %s', async (_, args, validityMs) => {
-    const warnings = watchWarnings();
+    const warnings = captureWarnings();
     const locks = createLocks();
     await locks.acquire('api', semaphore);
     expect(await take(locks, method, args)).toBe(validityMs);
@@ -40,7 +39,7 @@ describe.each(METHODS)('%s', (method) => {
   });
 
   it("doesn't warn about the defaults of the Redlock", async () => {
-    const warnings = watchWarnings();
+    const warnings = captureWarnings();
     await take(createLocks({ waitMs: 500, retry: { baseMs: 1 }, renew: false }), method, []);
     expect(warnings).toEqual([]);
   });
@@ -49,7 +48,7 @@ describe.each(METHODS)('%s', (method) => {
 it.each(['tryAcquire', 'tryUsing'] as const)(
   "%s doesn't warn about retry, which it uses after a split vote",
   async (method) => {
-    const warnings = watchWarnings();
+    const warnings = captureWarnings();
     await take(createLocks(), method, [{ retry: () => 1 }]);
     expect(warnings).toEqual([]);
   },
@@ -106,7 +105,7 @@ it.each([
   ['an event', new Event('abort')],
   ['an error', Object.assign(new Error('x'), { code: 1 })],
 ])("close doesn't warn when it is a listener that gets %s", async (_, argument) => {
-  const warnings = watchWarnings();
+  const warnings = captureWarnings();
   await createLocks().close(argument as never);
   expect(warnings).toEqual([]);
 });

@@ -24,7 +24,7 @@ import { createCachingEngine } from '../../../support/compile-cache.ts';
 import { quickSample } from '../../../support/quick-sample.ts';
 import { createTrueClock } from '../../../support/redlock/quorum.ts';
 import { SEED } from '../../../support/seed.ts';
-import { captureWarnings } from '../../../support/warnings.ts';
+import { captureWarnings, expectWarning } from '../../../support/warnings.ts';
 
 const TAKEOVER = /another client acquired it before it was released. Your work had finished/;
 
@@ -406,6 +406,7 @@ describe('a healthy holder is not told', () => {
   });
 
   it.each([1, 3])('if %i servers restart empty, and grant nothing in their grace period', async (count) => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const service = createService(count);
     const restart = () => Promise.all(service.engines.map((engine) => engine.restart({ memory: 'lost' })));
     expect(await holdBesideWaiter(service, service.pod(), restart)).toEqual(['done', 0]);
@@ -476,7 +477,7 @@ describe('a healthy holder is not told', () => {
       if (script.name.startsWith('extend')) await clock.sleep(50);
       return reply;
     };
-    const locks = pod(() => ({ ...direct, evaluate }));
+    const locks = pod(() => ({ ...direct, isEngine: true, evaluate }));
     const call = locks.using('a', async (lock) => {
       lock.extend().catch(() => {});
       await clock.sleep(10);

@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { Redlock, type RedlockOptions } from '../../../../src/redlock.ts';
 import {
   advanceTime,
@@ -6,6 +6,7 @@ import {
   flushPending,
   quorumFixture,
 } from '../../../support/redlock/quorum.ts';
+import { captureWarnings } from '../../../support/warnings.ts';
 
 let prefixCount = 0;
 
@@ -13,8 +14,7 @@ let prefixCount = 0;
 function fixture() {
   const { trueClock, nodes } = quorumFixture(5);
   const prefix = `setup-${++prefixCount}:`;
-  const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  onTestFinished(() => emitWarning.mockRestore());
+  const warnings = captureWarnings();
   const use = async (locks: Redlock) => {
     const { value } = await advanceUntilSettled(
       trueClock,
@@ -41,7 +41,7 @@ function fixture() {
     use,
     inspect,
     reconnect,
-    warnings: () => emitWarning.mock.calls.map(([message]) => message),
+    warnings: () => [...warnings],
   };
 }
 

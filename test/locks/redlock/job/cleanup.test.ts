@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Instance } from '../../../../src/client/instance.ts';
 import { Redlock } from '../../../../src/redlock.ts';
 import { advanceTime, flushPending, serviceFixture } from '../../../support/redlock/quorum.ts';
-import { captureWarnings } from '../../../support/warnings.ts';
+import { expectWarning } from '../../../support/warnings.ts';
 import { LAST_RELEASE } from '../released/index.ts';
 
 const PERIOD = { periodMs: 1_000 };
@@ -141,7 +141,7 @@ describe.each([1, 3])('on %i servers', (servers) => {
   it('a run that lasts for many periods keeps its record, which is deleted later', async () => {
     const { locks, beat, trueClock, countKeys } = await fixture(servers, 0);
     const { promise, resolve } = Promise.withResolvers<void>();
-    captureWarnings('TIDELOCK_JOB');
+    expectWarning('TIDELOCK_SLOW_JOB');
     const call = locks.runOnce('report', PERIOD, () => promise);
     await advanceTime(trueClock, 4_000, 1_000);
     await beat();

@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type Election, type Lock, LockUnavailable } from '../../../../src/redlock.ts';
 import {
   advanceTime,
@@ -6,6 +6,7 @@ import {
   flushPending,
   serviceFixture,
 } from '../../../support/redlock/quorum.ts';
+import { captureWarnings } from '../../../support/warnings.ts';
 
 describe.each([1, 3])('on %i servers', (count) => {
   /** Candidates whose callbacks take `stopMs` to stop. */
@@ -103,15 +104,14 @@ it('elect throws synchronously for invalid arguments', () => {
 
 it('an onError that throws does not end the election', async () => {
   const { trueClock, pod } = serviceFixture();
-  const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  const warnings = captureWarnings();
   const fail = () => {
     throw new Error('mine');
   };
   let terms = 0;
   const election = pod().elect('scheduler', () => ++terms === 1 && fail(), { onError: fail });
   await advanceTime(trueClock, 1_500, 100);
-  expect([terms, election.isLeader, warned.mock.calls.length]).toEqual([2, true, 1]);
-  warned.mockRestore();
+  expect([terms, election.isLeader, warnings.length]).toEqual([2, true, 1]);
 });
 
 it('telemetry records no refusal or error for a candidate that is only waiting to become the leader', async () => {

@@ -9,7 +9,7 @@ import {
   flushPending,
   serviceFixture,
 } from '../../../support/redlock/quorum.ts';
-import { captureWarnings } from '../../../support/warnings.ts';
+import { captureWarnings, expectWarning } from '../../../support/warnings.ts';
 
 const HOUR = { periodMs: 3_600_000 };
 const RETRIED = { ...HOUR, retries: 2 };
@@ -402,6 +402,7 @@ it('a retry copies a claim that has reached only a minority, by the clock of eac
 
 describe("during a restart's grace period", () => {
   async function callAfterRestart(options: RunOnceOptions, settings: RedlockOptions = {}) {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { pod, plan, call, node, trueClock, startsMs } = jobFixture(1);
     const pods = [pod(settings), pod(settings)];
     for (const locks of pods) await locks.using('warm-up', () => {});

@@ -6,7 +6,7 @@ import DropIn from '../../../../src/node-redlock.ts';
 import { LOCK_CHANNELS, type Lock, type LockTelemetry, type Redlock } from '../../../../src/redlock.ts';
 import { quickSample } from '../../../support/quick-sample.ts';
 import { serviceFixture } from '../../../support/redlock/quorum.ts';
-import { captureWarnings } from '../../../support/warnings.ts';
+import { captureWarnings, expectWarning } from '../../../support/warnings.ts';
 import { openSqlite } from '../fence/transaction/sqlite.ts';
 
 type Scene = ReturnType<typeof serviceFixture> & { readonly locks: Redlock };
@@ -52,6 +52,7 @@ const CALLS: Readonly<Record<string, (scene: Scene, name: string) => Promise<unk
     );
   },
   close: async ({ locks }, name) => {
+    expectWarning('TIDELOCK_SHUTDOWN');
     const lock = await locks.acquire(name);
     await locks.close();
     return describeLock(lock);

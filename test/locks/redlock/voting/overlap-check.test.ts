@@ -1,7 +1,7 @@
 /** Each letter is a server, and a capital letter is another host name for it. A digit is the `quorum` option. */
 
 import * as fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { HOST_KEY } from '../../../../src/base/host/host.ts';
 import DropIn from '../../../../src/node-redlock.ts';
 import {
@@ -13,7 +13,7 @@ import {
 } from '../../../../src/redlock.ts';
 import { MACHINE_HOST } from '../../../../src/test-tools/lab/world/machine.ts';
 import { type Node, quorumFixture } from '../../../support/redlock/quorum.ts';
-import { captureWarnings } from '../../../support/warnings.ts';
+import { allowWarning, captureWarnings } from '../../../support/warnings.ts';
 import { runParameters } from '../../deployment.ts';
 import { LAST_RELEASE } from '../released/index.ts';
 
@@ -73,6 +73,9 @@ const CONFLICTS = [
 ];
 
 describe("a quorum that needn't overlap an earlier one", () => {
+  // Some of the lists contain servers that nobody has used yet.
+  beforeEach(() => allowWarning('TIDELOCK_NEW_SERVER'));
+
   it.each(CONFLICTS)(
     'beside %s, %s is refused before its first grant, and without waiting',
     async (first, second) => {
@@ -307,6 +310,8 @@ it.each([
   ['abc', 'abcde4'],
   ['abc', 'a'],
 ])('%s and %s work side by side, in either order, without a warning', async (...lists) => {
+  // A server that only the second list contains has no lock data yet.
+  allowWarning('TIDELOCK_NEW_SERVER');
   const warnings = captureWarnings('TIDELOCK_OTHER_SETUP');
   for (const order of [lists, lists.toReversed()]) {
     const { start, use } = fixture();
@@ -337,6 +342,8 @@ it.each(['ab abc abcd abcde', 'abc abcd abd', 'abc ab abd ad ade'])(
 );
 
 describe('a service is never refused for a fault of its servers', () => {
+  beforeEach(() => allowWarning('TIDELOCK_NEW_SERVER'));
+
   const FAULTS: Record<
     string,
     (node: Node, other: Node, backup: ReturnType<Node['engine']['snapshot']>, prefix: string) => void

@@ -11,6 +11,7 @@ import {
   type Node,
   quorumFixture,
 } from '../../../support/redlock/quorum.ts';
+import { expectWarning } from '../../../support/warnings.ts';
 
 const voting = (high: number, bootstrapMarkers: readonly string[] = []): RecordState => ({
   kind: 'voting',
@@ -142,6 +143,7 @@ describe('a new quorum', () => {
   });
 
   it("doesn't let a delayed request initialise an instance again that has since lost its data", async () => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { nodes, trueClock, client } = quorumFixture(3);
     const [first, , third] = nodes as [Node, Node, Node];
     // Two clients initialise the quorum together. The request of one of them to the third instance is delayed for long.

@@ -1,6 +1,7 @@
 /** Many callers that wait through one outage. */
 import { describe, expect, it } from 'vitest';
 import { advanceTime, advanceUntilSettled, serviceFixture } from '../../../support/redlock/quorum.ts';
+import { expectWarning } from '../../../support/warnings.ts';
 
 const CALLERS = 100;
 
@@ -44,6 +45,7 @@ describe('callers that wait through an outage', () => {
   });
 
   it('take turns to poll during a grace period, and all ask when it ends', async () => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { trueClock, countAttempts, all } = await withWaitingCallers(restartEmpty);
     expect(await countAttempts(9_000)).toBeLessThanOrEqual(9_000 / 100 + 1);
     const { value, tookMs } = await advanceUntilSettled(trueClock, all, 10);
@@ -52,6 +54,7 @@ describe('callers that wait through an outage', () => {
   });
 
   it('notice within a poll interval that an operator has ended the grace period', async () => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { node, trueClock, all } = await withWaitingCallers(restartEmpty);
     node.engine.call('HSET', 'lock:record', 'until', '1');
     const { value, tookMs } = await advanceUntilSettled(trueClock, all, 10);

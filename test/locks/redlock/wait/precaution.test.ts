@@ -1,6 +1,6 @@
 /** The waits on a healthy server: one without lock data, one that has evicted it, and one that can't be identified. */
 import { Redis } from 'ioredis';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { REDIRECTED_FLAG_KEY, SERVERS_KEY } from '../../../../src/base/clock/test-servers.ts';
 import type { Instance } from '../../../../src/client/instance.ts';
 import { toInstance } from '../../../../src/client/lock/to-instance.ts';
@@ -8,7 +8,7 @@ import { Engine, manualClock } from '../../../../src/index.ts';
 import DropIn from '../../../../src/node-redlock.ts';
 import { LockUnavailable, Redlock } from '../../../../src/redlock.ts';
 import { advanceTime, advanceUntilSettled, serviceFixture } from '../../../support/redlock/quorum.ts';
-import { captureWarnings } from '../../../support/warnings.ts';
+import { captureWarnings, expectWarning } from '../../../support/warnings.ts';
 
 const GRACE_MS = 10_102;
 const MINUTE_MS = 60_000;
@@ -114,6 +114,7 @@ describe('the first lock on a server without lock data', () => {
   it.each([1, 3])(
     'keeps a new process out after %i servers have restarted empty under a lock',
     async (count) => {
+      expectWarning('TIDELOCK_NEW_SERVER');
       const { trueClock, nodes, pod } = serviceFixture(count);
       const lock = await pod().acquire('job');
       for (const node of nodes) node.restartEmpty();
@@ -132,6 +133,8 @@ describe('the first lock on a server without lock data', () => {
   };
 
   describe.each(Object.entries(CALLS))('%s', (_, call) => {
+    beforeEach(() => expectWarning('TIDELOCK_NEW_SERVER'));
+
     it.each([10_000, MINUTE_MS, 100_000])(
       'waits out the first wait with a maxTtlMs of %i',
       async (maxTtlMs) => {
@@ -154,6 +157,7 @@ describe('the first lock on a server without lock data', () => {
   });
 
   it('is waited out by the drop-in, even if that takes over a minute', async () => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { trueClock, node } = serviceFixture();
     const client = { ...remote(node.instance), [Symbol.for('tidelock.world')]: trueClock };
     const call = new DropIn([client], { maxTtlMs: MINUTE_MS, retryCount: 0 }).using(
@@ -169,6 +173,7 @@ describe('the first lock on a server without lock data', () => {
     ['runOnce', (pod) => pod().runOnce('a', { periodMs: MINUTE_MS, waitMs: 500 }, () => {})],
     ['tryAcquire', (pod) => pod({ waitMs: 500 }).tryAcquire('a')],
   ])('%s keeps an explicit waitMs', async (_, call) => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { trueClock, pod } = serviceFixture();
     const { value, tookMs } = await advanceUntilSettled(
       trueClock,
@@ -179,6 +184,7 @@ describe('the first lock on a server without lock data', () => {
   });
 
   it.each(['its signal', 'close()'])('tryAcquire stops waiting at %s', async (cause) => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { trueClock, pod } = serviceFixture();
     const [locks, controller] = [pod({}, remote), new AbortController()];
     const call = locks.tryAcquire('a', { signal: controller.signal }).catch((error: unknown) => error);
