@@ -85,11 +85,12 @@ const RESTRICTED: readonly (readonly [code: RegExp, files: RegExp, instead: stri
 ];
 
 /** The parts that must not know who is watching them, each with the one file that may name a test runner or a tool. */
-const UNAWARE_PARTS: readonly (readonly [part: string, exception?: string])[] = [
+const UNAWARE_PARTS: readonly (readonly [part: string, exception?: string, ownTerm?: RegExp])[] = [
   ['vm'],
   ['embedded', 'embedded/core/run/tool-advice.ts'],
   ['client', 'client/lock/to-instance.ts'],
-  ['locks', 'locks/redlock/wiring/environment.ts'],
+  // The locks have an `ApiProfile`.
+  ['locks', 'locks/redlock/wiring/environment.ts', /(?<!tidelock )\bprofile\b/g],
 ];
 
 /**
@@ -229,12 +230,14 @@ describe('imports', () => {
 
 it.each(UNAWARE_PARTS)(
   'the code in %s names no test runner or tool outside its chosen file',
-  (part, exception) => {
+  (part, exception, ownTerm = /^$/) => {
     const wrong = sources
       .filter(({ path }) => topLevelDirectoryOf(path) === part && path !== exception)
       .flatMap((source) =>
         listWords(source)
-          .filter(({ text }) => WATCHER_NAMES.some((name) => name.test(splitWords(text))))
+          .filter(({ text }) =>
+            WATCHER_NAMES.some((name) => name.test(splitWords(text).replace(ownTerm, ''))),
+          )
           .map(({ text, line }) => `${source.path}:${line} ${text}`),
       );
     expect(wrong, 'let the tool pass in what it needs, such as a ScriptObserver or a Host').toEqual([]);

@@ -11,7 +11,7 @@ import { describeValue } from '../../../base/input/option-value.ts';
 import { RealWorld, type Timer, type TimerOptions, type World } from '../../../base/world.ts';
 import { unwrapConnection } from '../../../client/engine/embedded-engine.ts';
 import type { Instance } from '../../../client/instance.ts';
-import { warnOfUnsyncedClock } from '../instance/warning.ts';
+import { warnOfUnsyncedClock } from './environment.ts';
 
 interface EngineClockBaseline {
   readonly world: World;

@@ -6,6 +6,7 @@
 import { areClientsRedirected } from '../../../base/clock/test-servers.ts';
 import type { Host } from '../../../base/host/host.ts';
 import { isLoopback } from '../../../base/input/loopback.ts';
+import { warnOnce } from '../../../base/input/warning.ts';
 import { mayReadVariable } from '../../../base/platform/runtime.ts';
 
 interface TestRunner {
@@ -47,6 +48,15 @@ export const listNewServerFlags: Host['listNewServerFlags'] = (address) => {
   if (areClientsRedirected() || runsTests() || (isLocal && hasTestVariables())) return ['is_test'];
   return isLocal ? ['is_local'] : [];
 };
+
+/** Warns that a test advances the clock of its locks, but not that of their server. */
+export function warnOfUnsyncedClock(instance: string): void {
+  warnOnce(
+    'TIDELOCK_CLOCK',
+    `This Redlock runs on a manual clock, but Redis at ${instance} doesn't. Its keys won't expire when you advance the ` +
+      'clock, so your test can miss bugs. Use new Engine({ clock }), or tidelock/register with manualClock({ fakeTimers: true }).',
+  );
+}
 
 function isProductionMode(): boolean {
   return /^(prod|stag)/i.test(readVariable('NODE_ENV'));
