@@ -49,7 +49,7 @@ export class LockUnavailable extends Error {
   readonly quorum: number;
   /** How many attempts were made. */
   readonly attempts: number;
-  /** True if Redis is working, and another caller holds the lock or is ahead in the queue. False for an outage. */
+  /** True if Redis is working, and another caller holds the lock or is ahead in the queue. False for an outage, and for the backlog after one. */
   readonly isContention: boolean;
   /** True if `close({ drainMs })` has refused the call. Don't retry it in this process. */
   readonly isClosing: boolean;
@@ -68,6 +68,8 @@ export class LockUnavailable extends Error {
     readonly holder?: BlockingHolder | undefined;
     /** Whether contenders kept splitting the votes, so that it is unknown whether anybody holds the lock. @internal */
     readonly isSplit?: boolean;
+    /** The length of the pause whose backlog has kept the caller waiting. @internal */
+    readonly pausedMs?: number;
     /** @internal */
     readonly isClosing?: boolean;
     /** Sentences to append to the message, which say what to do. */
@@ -173,6 +175,7 @@ interface Refusal {
   readonly verdicts: readonly Verdict[];
   readonly quorum: number;
   readonly isSplit?: boolean;
+  readonly pausedMs?: number;
   readonly isClosing?: boolean;
   readonly action?: string;
 }
@@ -181,8 +184,14 @@ interface Refusal {
  * Whether the acquisition failed because of contention rather than an outage. That is the case if other callers were
  * ahead in the queue, or if some instance reported another holder and enough instances are working to form a quorum.
  */
-export function isContended({ reason, verdicts, quorum, isSplit }: Omit<Refusal, 'resources'>): boolean {
-  if (isSplit === true || findSetupConflict(verdicts) !== undefined) return false;
+export function isContended({
+  reason,
+  verdicts,
+  quorum,
+  isSplit,
+  pausedMs,
+}: Omit<Refusal, 'resources'>): boolean {
+  if (isSplit === true || pausedMs !== undefined || findSetupConflict(verdicts) !== undefined) return false;
   if (reason === 'queued' || reason === 'behind') return true;
   return (
     verdicts.some(({ kind }) => kind === 'held') &&
@@ -204,6 +213,11 @@ function describeRefusal(refusal: Refusal, isContention: boolean): string {
   if (refusal.isClosing === true) return `could not ${action} ${lock}: the locks are closed`;
   if (refusal.isSplit === true)
     return `could not find out whether ${lock} is taken, because contenders kept splitting the votes. Try again, or set waitMs`;
+  if (refusal.pausedMs !== undefined)
+    return (
+      `could not ${action} ${lock} in time, because a failover, restart or outage of Redis paused the locks for ` +
+      `${(refusal.pausedMs / 1_000).toFixed(1)} s, and the calls that queued up meanwhile are still ahead. Try again later`
+    );
   if (reason === 'queued') return `${lock} is held or awaited by other callers in this process`;
   if (reason === 'behind') return `${lock} is held or awaited by other callers that came first`;
   const held = verdicts.find((verdict) => verdict.kind === 'held');

@@ -8,6 +8,7 @@
  * tickets concurrently or don't use `fair`. The queues only decide the order; mutual exclusion doesn't depend on them.
  */
 
+import { askForBlocker } from '../wait/blocker.ts';
 import { isQuorum, type Quorum } from '../core/quorum.ts';
 import { keysOf, type ResourceKeys } from '../message/key.ts';
 import { type Place, type QueueAction, queueRequest } from '../script/queue.ts';
@@ -28,6 +29,8 @@ const QUEUE_RENEW_INTERVAL_MS = 500;
  * they have raised them. So the waiter checks its place this many more times, without waiting for a release.
  */
 const CHECKS_AFTER_TICKET_RACE = 2;
+/** Only the first waiter asks for the lock, so the others ask about a pause if their queue stands still for this long. */
+const STANDSTILL_MS = 1_000;
 
 /** The keys of one resource's queue. */
 export interface QueueKeys {
@@ -49,6 +52,9 @@ export class FairKind extends ExclusiveKind {
   #queueTicket = 0;
   #firstInQueueSinceMs: number | undefined;
   #roundTripMs = 0;
+  #aheadCount = Number.POSITIVE_INFINITY;
+  /** When to ask whether a pause has stopped the queue. It is asked once for each standstill. */
+  #asksAtMs = Number.POSITIVE_INFINITY;
 
   constructor(caller: Caller) {
     const keys = caller.keys.map((each) => queueKeysOf(caller.context.settings.prefix, each));
@@ -66,6 +72,7 @@ export class FairKind extends ExclusiveKind {
     const isFirst = await this.#renewPlace();
     caller.cancellation.throwIfCancelled();
     if (isFirst) return true;
+    await this.#checkForPause();
     caller.unavailableReason = 'behind';
     const isSplit = caller.splitVotes.hasRechecksLeft && caller.options.waitMs === 0;
     caller.splitVotes.record(isSplit, this.#roundTripMs, false);
@@ -109,7 +116,24 @@ export class FairKind extends ExclusiveKind {
       !isQuorum(quorum, positions.length) ||
       isQuorum(quorum, positions.filter(({ aheadCount }) => aheadCount === 0).length);
     this.#firstInQueueSinceMs = isFirst ? nowMs : undefined;
+    this.#recordPlace(Math.min(...positions.map(({ aheadCount }) => aheadCount)), nowMs);
     return isFirst;
+  }
+
+  #recordPlace(aheadCount: number, nowMs: number): void {
+    const { services, resources } = this.caller;
+    if (aheadCount >= this.#aheadCount) return;
+    if (Number.isFinite(this.#aheadCount)) services.backlog.recordMove(resources, nowMs);
+    this.#aheadCount = aheadCount;
+    this.#asksAtMs = nowMs + STANDSTILL_MS;
+  }
+
+  async #checkForPause(): Promise<void> {
+    const { caller } = this;
+    if (!caller.options.waitsOutGrace || this.context.settings.world.monotonicMs() < this.#asksAtMs) return;
+    this.#asksAtMs = Number.POSITIVE_INFINITY;
+    const { outage } = await askForBlocker(caller, undefined);
+    if (outage !== undefined) caller.recordOutage(outage);
   }
 
   protected override cleanUp(isAcquired: boolean): void {

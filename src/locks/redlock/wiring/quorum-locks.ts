@@ -3,6 +3,7 @@
  * lua/locks/README.md lists in reading order.
  */
 
+import { PauseBacklog } from '../wait/pause-backlog.ts';
 import { createPerProcess } from '../../../base/host/host.ts';
 import type { Instance } from '../../../client/instance.ts';
 import type { Lock } from '../api/lock.ts';
@@ -27,7 +28,7 @@ import type { CampaignTerms, SharedServices } from '../wait/caller.ts';
 import { LocalQueue } from '../wait/local-queue.ts';
 import { Outage } from '../wait/outage.ts';
 import { passOn } from '../wait/pass-on.ts';
-import { waitOutPrecautions } from '../wait/precaution.ts';
+import { maxPrecautionWaitMs, waitOutPrecautions } from '../wait/precaution.ts';
 import { ReleaseFeed } from '../wait/release-feed.ts';
 import { UnreleasedLocks } from '../wait/unreleased-locks.ts';
 import { seemsProduction } from './environment.ts';
@@ -86,7 +87,7 @@ export class QuorumLocks {
       onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
       unreleasedLocks: new UnreleasedLocks(),
       cleanUps: new Set(),
-      graceEndsAtMs: Number.NEGATIVE_INFINITY,
+      backlog: new PauseBacklog(maxPrecautionWaitMs(context)),
     };
     this.shutdown = new Shutdown(this.#services, this.work);
     this.#calls = new LockCalls(this.#services, this.work, this.shutdown);
