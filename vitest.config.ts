@@ -90,8 +90,13 @@ export default defineConfig(({ mode }) => {
       expect: { poll: { timeout: 30_000 } },
       maxConcurrency: 8,
       isolate: false,
-      // Many tests simulate a long outage, and a slow machine can cause one.
-      execArgv: [...RUN_FROM_SOURCE_FLAGS, ...GARBAGE_COLLECTOR_FLAGS, '--disable-warning=TIDELOCK_OUTAGE'],
+      // Many tests simulate an outage, and a slow machine can cause one.
+      execArgv: [
+        ...RUN_FROM_SOURCE_FLAGS,
+        ...GARBAGE_COLLECTOR_FLAGS,
+        '--disable-warning=TIDELOCK_OUTAGE',
+        '--disable-warning=TIDELOCK_PAUSE',
+      ],
       // Node itself loads tests and sources, which then run as fast as they do for users. So there is no `vi.mock`.
       experimental: { viteModuleRunner: false, nodeLoader: false },
     },

@@ -74,6 +74,8 @@ const OPTION_ALIASES: Readonly<Record<string, string>> = {
   refreshInterval: 'renew',
   limit: 'permits',
   keyPrefix: 'prefix',
+  skipGracePeriod:
+    'only acquire, using and their try forms take it. Without a grace period, a job could run twice, and an election could have two leaders',
   automaticExtensionThreshold: 'using() renews the lock automatically, while about half of its TTL is left',
 };
 

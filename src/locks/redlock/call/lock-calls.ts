@@ -23,19 +23,25 @@ import { acquire } from './acquisition.ts';
 import { addCause, type LockCallback, runWhileHeld, withLockScope } from './callback.ts';
 import { LockRegistry } from './lock-registry.ts';
 import { isPlainMutex, LockKinds, type LockRequest, parseRequest } from './lock-request.ts';
-import { ReentrantLocks } from './reentrant.ts';
+import type { ReentrantLocks } from './reentrant.ts';
 
 export class LockCalls {
   readonly context: RoundCollaborators &
     Pick<QuorumContext, 'instanceSelector' | 'cancellations' | 'values' | 'hasCluster'>;
   readonly registry: LockRegistry;
-  readonly reentrantLocks = new ReentrantLocks();
+  readonly #reentrantLocks: ReentrantLocks;
   readonly #services: SharedServices;
   readonly #work: RunningWork;
   readonly #shutdown: Shutdown;
   readonly #lockKinds = new LockKinds();
 
-  constructor(services: SharedServices, work: RunningWork, shutdown: Shutdown) {
+  constructor(
+    services: SharedServices,
+    work: RunningWork,
+    shutdown: Shutdown,
+    reentrantLocks: ReentrantLocks,
+  ) {
+    this.#reentrantLocks = reentrantLocks;
     this.context = services.context;
     this.registry = new LockRegistry(services, work, shutdown);
     this.#services = services;
@@ -101,7 +107,7 @@ export class LockCalls {
     // Listeners expect the caller's async context, which only the general path keeps.
     if (turn === undefined || rounds.hasListeners || grants.hasListeners) {
       const acquireOwn = () => this.runGeneralPath(request, turn && { turn });
-      resolve(this.reentrantLocks.reenter(request, acquireOwn) ?? acquireOwn());
+      resolve(this.#reentrantLocks.reenter(request, acquireOwn) ?? acquireOwn());
       return;
     }
     const round = this.#createFirstRound(request);
@@ -110,6 +116,7 @@ export class LockCalls {
       if (round.isWon) {
         // The Lock is held until the Deadline that the round's ballot gives it.
         round.reportRound(request.resources, 1);
+        this.#services.pauses.recordAnswer();
         const channels = [request.keys[0]!.channel];
         const acquisition = { turn, channels, attempts: 1, waitedMs: round.tookMs, wasUncontended: true };
         resolve(this.registry.createLock(request, round, acquisition));
@@ -156,7 +163,7 @@ export class LockCalls {
   async runWithLock<T>(lock: Lock, options: LockOptions, callback: (lock: Lock) => Promise<T>): Promise<T> {
     const { renew } = this.context.settings;
     const { held } = lock;
-    if (options.reentrant === true && !lock.isNested) this.reentrantLocks.add(lock, options);
+    if (options.reentrant === true && !lock.isNested) this.#reentrantLocks.add(lock, options);
     const running = this.#work.addCallback(held);
     const renewsItself = (options.renew ?? renew) && !lock.isNested;
     const stopRenewal = renewsItself ? undefined : startRenewal(held);

@@ -69,7 +69,8 @@ export class LockRegistry implements HeldLockOwner {
 
   onReconnect(instance: number): void {
     this.#reconnectedAtMs = this.#services.context.settings.world.monotonicMs();
-    const confirmers = this.#work.listLocks().map(({ upkeep }) => upkeep.ensureConfirmer());
+    const own = this.#work.listLocks().filter(({ params }) => params.owner === this);
+    const confirmers = own.map(({ upkeep }) => upkeep.ensureConfirmer());
     this.watcher.onReconnect(instance, confirmers);
   }
 

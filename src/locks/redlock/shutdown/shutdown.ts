@@ -49,6 +49,8 @@ export class Shutdown {
   /** The functions that stop each `runOnce` call with `retries` from waiting. */
   readonly standbyJobs = new Set<() => void>();
   readonly #services: SharedServices;
+  /** Those of each quorum that closes with this one, beginning with its own. */
+  readonly #allServices: SharedServices[];
   readonly #work: RunningWork;
   #phase: Phase = { kind: 'open' };
   /** The options of the first call of `close`. A call that hurries it can add `drainMs`. */
@@ -60,7 +62,18 @@ export class Shutdown {
 
   constructor(services: SharedServices, work: RunningWork) {
     this.#services = services;
+    this.#allServices = [services];
     this.#work = work;
+  }
+
+  /** Whether new calls can still get a lock, at least those from running callbacks. */
+  get admitsCalls(): boolean {
+    return this.#phase.kind === 'open' || this.#phase.kind === 'draining';
+  }
+
+  /** Also closes another quorum, which must share the running work. Only call it while `admitsCalls` is true. */
+  include(services: SharedServices): void {
+    this.#allServices.push(services);
   }
 
   /** Whether `close` has been called with `drainMs`. */
@@ -134,13 +147,14 @@ export class Shutdown {
   }
 
   #stopWork(): Promise<void> {
-    const { context, recovery } = this.#services;
     const limit = this.#waitAtMost(this.#timeoutMs, () => !this.#hasWork);
     this.#phase = { kind: 'stopping', limit };
     for (const leave of [...this.standbyJobs]) leave();
-    context.cancellations.close(this.isDraining ? (resources) => this.createRefusal(resources) : undefined);
-    context.sharedTimer.cancelAll();
-    recovery.close();
+    for (const { context, recovery } of this.#allServices) {
+      context.cancellations.close(this.isDraining ? (resources) => this.createRefusal(resources) : undefined);
+      context.sharedTimer.cancelAll();
+      recovery.close();
+    }
     if (this.#hasWork)
       for (const held of this.#work.listLocks())
         held.askHolderToStop('is about to be released: close() was called');
@@ -149,12 +163,12 @@ export class Shutdown {
 
   async #release(): Promise<void> {
     this.#phase = { kind: 'releasing' };
-    this.#services.context.renewalCancellations.close();
+    for (const { context } of this.#allServices) context.renewalCancellations.close();
     this.#work.abandonCallbacks();
     this.#giveUpLocksInUse();
     const locks = [...this.#work.listLocks(), ...this.#endedLocks];
     await Promise.all(locks.filter((held) => held.isReleased).map((held) => held.release()));
-    await this.#stopServices();
+    await Promise.all(this.#allServices.map((services) => this.#stopServices(services)));
   }
 
   get #waitsForLocks(): boolean {
@@ -187,8 +201,7 @@ export class Shutdown {
     for (const held of inUse) if (held.checkHeld()) held.abandon('was left to expire by close()');
   }
 
-  async #stopServices(): Promise<void> {
-    const { context, cleanUps, recovery, releaseFeed } = this.#services;
+  async #stopServices({ context, cleanUps, recovery, releaseFeed }: SharedServices): Promise<void> {
     const { sharedTimer, endOfTick, endOfTurn, batchers, settings } = context;
     const cleanUpMs = cleanUps.size > 0 ? instanceTimeoutOf(settings, settings.ttlMs) : 0;
     await sleep(settings.world, cleanUpMs, undefined, wakerOf(Promise.all(cleanUps)));

@@ -26,6 +26,10 @@ export interface LockCounters {
   readonly releases: number;
   /** The number of locks that are held right now. */
   readonly held: number;
+  /** The number of calls that are waiting for their lock right now. */
+  readonly waiting: number;
+  /** The time for which grace periods and outages have held up lock calls, in milliseconds. It includes a pause that hasn't ended. */
+  readonly pausedMs: number;
 }
 
 /** Describes an operation to trace as a span. */
@@ -96,6 +100,8 @@ export class EventReporter {
   readonly extensions: EventChannel<LockEvents['extension']>;
   readonly losses: EventChannel<LockEvents['loss']>;
   readonly releases: EventChannel<LockEvents['release']>;
+  readonly pauses: EventChannel<LockEvents['pause']>;
+  readonly resumptions: EventChannel<LockEvents['resume']>;
   readonly #telemetry: LockTelemetry | undefined;
   readonly #world: World;
 
@@ -109,9 +115,11 @@ export class EventReporter {
     this.extensions = new EventChannel('extension', telemetry);
     this.losses = new EventChannel('loss', telemetry);
     this.releases = new EventChannel('release', telemetry);
+    this.pauses = new EventChannel('pause', telemetry);
+    this.resumptions = new EventChannel('resume', telemetry);
   }
 
-  counters(held: number): LockCounters {
+  counters(current: Pick<LockCounters, 'held' | 'waiting' | 'pausedMs'>): LockCounters {
     return {
       rounds: this.rounds.count,
       grants: this.grants.count,
@@ -119,7 +127,7 @@ export class EventReporter {
       extensions: this.extensions.count,
       losses: this.losses.count,
       releases: this.releases.count,
-      held,
+      ...current,
     };
   }
 

@@ -121,8 +121,36 @@ export interface ReleaseEvent {
   readonly verdicts: readonly ReleaseVerdict[];
 }
 
+/** Published when a grace period, or an outage that has lasted a second, begins to hold up lock calls. */
+export interface PauseEvent {
+  readonly kind: 'pause';
+  /** The resources of the first call that was held up. */
+  readonly resources: readonly string[];
+  /** The time until the grace period ends, in milliseconds. It is undefined for an outage, whose end isn't known. */
+  readonly remainingMs: number | undefined;
+  /** Each server's reply. */
+  readonly verdicts: readonly Verdict[];
+}
+
+/** Published when Redis answers a lock call as usual again, after a {@link PauseEvent}. */
+export interface ResumeEvent {
+  readonly kind: 'resume';
+  /** The resources of that pause event. */
+  readonly resources: readonly string[];
+  /** How long calls were held up, in milliseconds. */
+  readonly pausedMs: number;
+}
+
 /** Any lock event. Use `kind` to tell them apart. */
-export type LockEvent = RoundEvent | GrantEvent | RefusalEvent | ExtensionEvent | LossEvent | ReleaseEvent;
+export type LockEvent =
+  | RoundEvent
+  | GrantEvent
+  | RefusalEvent
+  | ExtensionEvent
+  | LossEvent
+  | ReleaseEvent
+  | PauseEvent
+  | ResumeEvent;
 
 /** Maps each `kind` to its event type. */
 export interface LockEvents {
@@ -132,6 +160,8 @@ export interface LockEvents {
   readonly extension: ExtensionEvent;
   readonly loss: LossEvent;
   readonly release: ReleaseEvent;
+  readonly pause: PauseEvent;
+  readonly resume: ResumeEvent;
 }
 
 /**
@@ -153,4 +183,6 @@ export const LOCK_CHANNELS = {
   extension: 'tidelock:redlock:extension',
   loss: 'tidelock:redlock:loss',
   release: 'tidelock:redlock:release',
+  pause: 'tidelock:redlock:pause',
+  resume: 'tidelock:redlock:resume',
 } as const satisfies Readonly<Record<keyof LockEvents, string>>;

@@ -60,8 +60,9 @@ const HISTOGRAM_BUCKETS_SECONDS = [
  *
  * - Spans: `redlock acquire`, with a child `redlock round` for each attempt, `redlock extend` and `redlock release`.
  * - Counters: `redlock.rounds`, `redlock.grants`, `redlock.refusals`, `redlock.extensions`, `redlock.losses` and
- *   `redlock.releases`, with the outcome as an attribute, and the up-down counter `redlock.held`.
- * - Histograms, in seconds: `redlock.acquire.duration` and `redlock.hold.duration`.
+ *   `redlock.releases`, with the outcome as an attribute, and `redlock.pauses`.
+ * - Up-down counters: `redlock.held` and `redlock.waiting`.
+ * - Histograms, in seconds: `redlock.acquire.duration`, `redlock.hold.duration` and `redlock.pause.duration`.
  *
  * Spans carry the resource names in `redlock.resources`. Metrics don't, because each name would create its own time
  * series.
@@ -79,14 +80,23 @@ export function openTelemetry(api: OpenTelemetryApi): LockTelemetry {
   if (api.metrics === undefined)
     throw new TypeError('openTelemetry() requires @opentelemetry/api 1.3 or later, which exports `metrics`.');
   const tracer = api.trace.getTracer(INSTRUMENTATION_SCOPE);
+  const meter = api.metrics.getMeter(INSTRUMENTATION_SCOPE);
+  const waiting = meter.createUpDownCounter('redlock.waiting', {
+    description: 'Calls waiting for a lock',
+    unit: '{call}',
+  });
+  const countWhile = <T>(run: () => Promise<T>) => {
+    waiting.add(1);
+    return run().finally(() => waiting.add(-1));
+  };
   return {
     span: (span, run) =>
       tracer.startActiveSpan(
         `redlock ${span.operation}`,
         { attributes: { 'redlock.resources': span.resources.join(' ') } },
-        (open) => runInSpan(open, span, run),
+        (open) => runInSpan(open, span, span.operation === 'acquire' ? () => countWhile(run) : run),
       ),
-    record: createMetricsRecorder(api.metrics.getMeter(INSTRUMENTATION_SCOPE)),
+    record: createMetricsRecorder(meter),
   };
 }
 
@@ -122,11 +132,17 @@ function createMetricsRecorder(meter: TelemetryMeter): (event: LockEvent) => voi
   const extensions = count('extensions', 'Attempts to extend a lock');
   const losses = count('losses', 'Locks that expired or were lost before they were released');
   const releases = count('releases', 'Locks released');
+  const pauses = count('pauses', 'Grace periods and outages that held up lock calls');
   const held = meter.createUpDownCounter('redlock.held', { description: 'Locks held', unit: '{lock}' });
   const acquiring = seconds('acquire', 'Time spent waiting for a lock');
   const holding = seconds('hold', 'Time for which a lock was held');
+  const pausing = seconds('pause', 'Time for which lock calls were held up');
   return (event) => {
     switch (event.kind) {
+      case 'pause':
+        return pauses.add(1);
+      case 'resume':
+        return pausing.record(event.pausedMs / MS_IN_SECOND);
       case 'round':
         return rounds.add(1, { 'redlock.outcome': event.outcome });
       case 'grant':

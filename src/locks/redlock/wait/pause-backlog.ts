@@ -7,11 +7,9 @@
  * over that time. It only counts while the lock changes hands, so a call behind a stuck holder fails after its usual `waitMs`.
  */
 import type { RoundRunner } from '../voting/round-runner.ts';
-import { MAX_POLL_INTERVAL_MS } from './retry.ts';
+import { MAX_REPORT_GAP_MS } from './retry.ts';
 
 const DRAIN_TO_PAUSE_RATIO = 4;
-/** Callers report a pause with each poll, so a longer silence means that it has ended. */
-const MAX_REPORT_GAP_MS = 2 * MAX_POLL_INTERVAL_MS;
 /** The queue that has been quiet for the longest is forgotten first. Its callers then fail after their usual `waitMs`. */
 const MAX_QUEUES = 10_000;
 

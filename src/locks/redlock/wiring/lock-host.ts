@@ -25,6 +25,8 @@ export interface LockProvider {
 
 /** A fence from another version of the package may use this interface, so only add to it. */
 export interface LockHost {
+  /** The Redlock's default TTL. */
+  readonly ttlMs: number;
   /** Starts to supervise the work under a lock. `close` waits for that work, even after the lock is lost. */
   supervise(lock: Lock, signal: AbortSignal | undefined): Supervision;
   /** Waits for a random time after a failed attempt, or until the signal aborts or the locks are closed. */
@@ -32,8 +34,9 @@ export interface LockHost {
 }
 
 export function createHost({ context, work }: QuorumLocks): LockHost {
-  const { world } = context.settings;
+  const { world, ttlMs } = context.settings;
   return {
+    ttlMs,
     supervise({ held, isNested }, signal) {
       const link = work.addCallback(held);
       return new Supervisor(held, { signal, isNested, onFinish: () => work.removeCallback(link) });

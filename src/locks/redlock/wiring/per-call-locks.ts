@@ -32,6 +32,8 @@ export class PerCallLocks {
     losses: 0,
     releases: 0,
     held: 0,
+    waiting: 0,
+    pausedMs: 0,
   };
   /** Set once `close` has been called. */
   #closeOptions: CloseOptions | undefined;
@@ -79,7 +81,7 @@ export class PerCallLocks {
       const { counters } = locks;
       if ((state === 'running' || counters.held > 0) && this.#calls.size < MAX_REMEMBERED_CALLS) continue;
       this.#calls.delete(locks);
-      addTo(this.#forgottenTotals, { ...counters, held: 0 });
+      addTo(this.#forgottenTotals, { ...counters, held: 0, waiting: 0 });
     }
   }
 }

@@ -3,6 +3,9 @@
  * lua/locks/README.md lists in reading order.
  */
 
+import { checkHealth, type LockHealth } from '../wait/health-check.ts';
+import { ReentrantLocks } from '../call/reentrant.ts';
+import { PauseReporter } from '../wait/pause-reporter.ts';
 import { PauseBacklog } from '../wait/pause-backlog.ts';
 import { createPerProcess } from '../../../base/host/host.ts';
 import type { Instance } from '../../../client/instance.ts';
@@ -39,7 +42,7 @@ export type Outcome<T> = { readonly ran: true; readonly value: T } | { readonly 
 
 export class QuorumLocks {
   readonly context: QuorumContext;
-  readonly work = new RunningWork();
+  readonly work: RunningWork;
   readonly shutdown: Shutdown;
   /** Returns the runs of `runOnce` jobs whose callback is running in this process, with or without its lock. */
   readonly getRunningJobs: () => Set<string>;
@@ -47,6 +50,10 @@ export class QuorumLocks {
   readonly jobCleanupStartsMs = new Map<number, number>();
   readonly #services: SharedServices;
   readonly #calls: LockCalls;
+  readonly #reentrantLocks: ReentrantLocks;
+  readonly #createWithoutGrace: () => QuorumLocks;
+  /** Serves the calls with `skipGracePeriod`, whose restart policy is in every request. It is created for the first of them. */
+  #withoutGrace: QuorumLocks | undefined;
   /** Stored in a field, because the instances only hold this listener weakly. */
   readonly #onClientClosed = () => {
     const { cancellations } = this.context;
@@ -54,20 +61,37 @@ export class QuorumLocks {
     if (cancellations.hasWaitingCalls && areClientsClosed(this.context)) cancellations.interrupt();
   };
 
-  /** @param without safety measures to turn off, which only this package's tests do */
+  /**
+   * @param without safety measures to turn off, which only this package's tests do
+   * @param parent the locks with which these share their counters, their reentrant locks and `close`
+   */
   constructor(
     instances: readonly Instance[],
     options: RedlockOptions = {},
     without: Partial<Safeguards> = {},
     givenProfile: Partial<ApiProfile> = {},
+    parent?: QuorumLocks,
   ) {
+    this.work = parent?.work ?? new RunningWork();
+    this.#reentrantLocks = parent === undefined ? new ReentrantLocks() : parent.#reentrantLocks;
+    // Options may be inherited, which a spread would drop.
+    const withoutGrace = () =>
+      Object.create(options, { restart: { value: 'nothing' }, quarantineNewServers: { value: false } });
+    this.#createWithoutGrace = () => new QuorumLocks(instances, withoutGrace(), without, givenProfile, this);
     const [host, profile] = [resolveHost(options.world), resolveProfile(givenProfile)];
     // `restart: 'nothing'` already accepts two holders after data loss.
     const checklist = options.restart === 'nothing' ? undefined : { api: profile.api, seemsProduction };
     const context = buildContext(
       instances,
       options,
-      { host, profile, checklist, without, holdsLocks: () => this.work.lockCount > 0 },
+      {
+        host,
+        profile,
+        checklist,
+        without,
+        holdsLocks: () => this.work.lockCount > 0,
+        reporter: parent?.context.reporter,
+      },
       {
         onReconnect: (instance) => this.#onReconnect(instance),
         onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
@@ -87,10 +111,23 @@ export class QuorumLocks {
       onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
       unreleasedLocks: new UnreleasedLocks(),
       cleanUps: new Set(),
+      pauses: new PauseReporter(context),
       backlog: new PauseBacklog(maxPrecautionWaitMs(context)),
     };
-    this.shutdown = new Shutdown(this.#services, this.work);
-    this.#calls = new LockCalls(this.#services, this.work, this.shutdown);
+    this.shutdown = parent?.shutdown ?? new Shutdown(this.#services, this.work);
+    parent?.shutdown.include(this.#services);
+    this.#calls = new LockCalls(this.#services, this.work, this.shutdown, this.#reentrantLocks);
+  }
+
+  /** Returns the locks that serve a call with these options. Once they are closed, any of them refuses it. */
+  select({ skipGracePeriod }: LockOptions): QuorumLocks {
+    const hasGrace = this.context.restartPolicy.mode !== 'nothing';
+    if (skipGracePeriod !== true || !hasGrace || !this.shutdown.admitsCalls) return this;
+    return (this.#withoutGrace ??= this.#createWithoutGrace());
+  }
+
+  checkHealth(): Promise<LockHealth> {
+    return checkHealth(this.context, this.#services.pauses);
   }
 
   get quorum(): Quorum {
@@ -106,7 +143,11 @@ export class QuorumLocks {
   }
 
   get counters(): LockCounters {
-    return this.context.reporter.counters(this.work.lockCount);
+    return this.context.reporter.counters({
+      held: this.work.lockCount,
+      waiting: this.work.acquisitionCount,
+      pausedMs: this.#services.pauses.pausedMs,
+    });
   }
 
   /** Returns the lock with this value, if this object holds it. */

@@ -74,12 +74,15 @@ export function resolveFenceOptions<Tx, TxOptions>(
   };
 }
 
-/** Options for {@link TransactionFence.using}: those of an exclusive lock, which apply to each attempt, and two of its own. */
+/**
+ * Options for {@link TransactionFence.using}: those of an exclusive lock, which apply to each attempt, and two of its own.
+ * With `skipGracePeriod`, the default TTL is two seconds.
+ */
 export interface FencedCallOptions extends Omit<LockOptions, 'shared' | 'permits' | 'renew' | 'signal'> {
   /**
    * How many times to start over after losing the lock, from 0 to 100. Your callback is never repeated once one of its transactions
    * has or may have committed. The first retry waits for a random time of up to 400 ms, and that limit doubles each time, up to 10 s.
-   * @defaultValue `0`
+   * @defaultValue `0`, or `3` with `skipGracePeriod`
    */
   readonly retries?: number;
   /**
@@ -90,8 +93,13 @@ export interface FencedCallOptions extends Omit<LockOptions, 'shared' | 'permits
 }
 
 const MAX_RETRIES = 100;
+/** Without a grace period, a failover can lose a release, and make two holders replace each other's entries. */
+const WITHOUT_GRACE_PERIOD = { ttlMs: 2_000, retries: 3 };
 
-export function parseCallOptions(options: FencedCallOptions = {}): {
+export function parseCallOptions(
+  defaultTtlMs: number,
+  options: FencedCallOptions = {},
+): {
   readonly retries: number;
   readonly lockOptions: LockOptions;
 } {
@@ -100,6 +108,8 @@ export function parseCallOptions(options: FencedCallOptions = {}): {
     [...LOCK_OPTION_NAMES, 'retries'] as (keyof FencedCallOptions)[],
     'fence.using',
   );
-  const { retries = 0, ...lockOptions } = options;
+  const skipsGrace = options.skipGracePeriod === true;
+  const { retries = skipsGrace ? WITHOUT_GRACE_PERIOD.retries : 0, ...lockOptions } = options;
+  if (skipsGrace) lockOptions.ttlMs ??= Math.min(defaultTtlMs, WITHOUT_GRACE_PERIOD.ttlMs);
   return { retries: checkInteger('retries', retries, 0, MAX_RETRIES), lockOptions };
 }

@@ -1,0 +1,131 @@
+/** What a service shows while a grace period or an outage holds up its lock calls. */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { LOCK_CHANNELS, Redlock } from '../../../../src/redlock.ts';
+import { createCachingEngine } from '../../../support/compile-cache.ts';
+import { createTrueClock } from '../../../support/redlock/quorum.ts';
+import { SEED } from '../../../support/seed.ts';
+import { captureWarnings } from '../../../support/warnings.ts';
+
+async function createService(serverCount = 1) {
+  const clock = createTrueClock(Number(SEED));
+  const engines = Array.from({ length: serverCount }, () => createCachingEngine({ clock, replica: true }));
+  const createLocks = () => new Redlock(engines, { clock });
+  const locks = createLocks();
+  const use = (name: string, own = locks) => own.using(name, () => {});
+  const [lines, events] = [captureWarnings('TIDELOCK_PAUSE'), [] as unknown[]];
+  const record = (event: unknown) => events.push(event);
+  for (const channel of [LOCK_CHANNELS.pause, LOCK_CHANNELS.resume]) {
+    subscribe(channel, record);
+    onTestFinished(() => void unsubscribe(channel, record));
+  }
+  await clock.advanceUntil(use('first'));
+  return { clock, engines, engine: engines[0]!, locks, createLocks, use, lines, events };
+}
+
+const about = (ms: number) => expect.closeTo(ms, -3.4);
+
+it('a failover gives two lines, two events and its counters, however many calls and names it holds up', async () => {
+  const { clock, engine, locks, use, lines, events } = await createService();
+  await engine.failover();
+  const calls = Array.from({ length: 30 }, (_, index) => use(`name ${index % 10}`));
+  await clock.advanceAsync(5_000);
+  expect(locks.counters).toMatchObject({ waiting: 30, pausedMs: 5_000 });
+  expect(lines).toEqual([
+    expect.stringMatching(
+      /^Lock calls are paused until about \S+Z: Redis at \S+ has been promoted from a replica/,
+    ),
+  ]);
+
+  await clock.advanceUntil(Promise.all(calls));
+  await clock.advanceAsync(60_000);
+  expect(locks.counters).toMatchObject({ waiting: 0, pausedMs: about(25_000) });
+  expect(lines.slice(1)).toEqual([expect.stringMatching(/^Lock calls have resumed at \S+Z on /)]);
+  const [expectedEndMs, endMs] = lines.map((line) => Date.parse(/\S+Z/.exec(line)![0]));
+  expect(endMs).toEqual(about(expectedEndMs!));
+  expect(events).toMatchObject([
+    { kind: 'pause', remainingMs: about(25_000), verdicts: [{ why: 'promoted' }] },
+    { kind: 'resume', pausedMs: about(25_000) },
+  ]);
+});
+
+it('an outage and the grace period after it are one pause, whose end is announced once it is known', async () => {
+  const { clock, engine, locks, use, lines, events } = await createService();
+  await engine.kill();
+  const call = use('a');
+  await clock.advanceAsync(5_000);
+  await engine.restart();
+  await clock.advanceUntil(call);
+  expect(lines.map((line) => /until Redis is back|until about|resumed/.exec(line)?.[0])).toEqual([
+    'until Redis is back',
+    'until about',
+    'resumed',
+  ]);
+  expect(events).toMatchObject([{ kind: 'pause', remainingMs: undefined }, { kind: 'resume' }]);
+  expect(locks.counters.pausedMs).toEqual(about(15_000));
+});
+
+it('a Redlock for each request shares its lines with the others', async () => {
+  const { clock, engine, createLocks, use, lines } = await createService();
+  await engine.failover();
+  const calls: Promise<void>[] = [];
+  for (let index = 0; index < 20; index++) {
+    calls.push(use(`name ${index}`, createLocks()));
+    await clock.advanceAsync(1_000);
+  }
+  await clock.advanceUntil(Promise.all(calls));
+  expect(lines.length).toBeGreaterThanOrEqual(2);
+  expect(lines.length).toBeLessThanOrEqual(4);
+});
+
+it("a process that is idle after a pause doesn't count that time", async () => {
+  const { clock, engine, locks, use } = await createService();
+  await engine.failover();
+  await expect(clock.advanceUntil(locks.tryAcquire('a'))).rejects.toThrow('grace period');
+  await clock.advanceAsync(600_000);
+  expect(locks.counters.pausedMs).toEqual(about(25_000));
+  await clock.advanceUntil(use('a'));
+  expect(locks.counters.pausedMs).toBeLessThan(28_000);
+});
+
+it('contention, and a failover of one server in three, are no pause', async () => {
+  const { clock, engine, locks, lines, events } = await createService(3);
+  await engine.failover();
+  await clock.advanceUntil(Promise.all([1, 2, 3].map(() => locks.using('a', () => clock.sleep(2_000)))));
+  expect([lines, events, locks.counters.pausedMs]).toEqual([[], [], 0]);
+});
+
+describe('checkHealth', () => {
+  it('follows an outage and a grace period without any lock call', async () => {
+    const { clock, engine, locks } = await createService();
+    const check = () => clock.advanceUntil(locks.checkHealth());
+    expect(await check()).toEqual({ isReady: true, cause: undefined, remainingMs: undefined });
+    await engine.kill();
+    expect(await check()).toMatchObject({ isReady: false, remainingMs: undefined });
+    await engine.restart({ memory: 'lost' });
+    await clock.advanceAsync(1_000);
+    expect(await check()).toEqual({
+      isReady: false,
+      cause: expect.stringContaining('is in its grace period'),
+      remainingMs: about(9_500),
+    });
+    await clock.advanceAsync(11_000);
+    expect(await check()).toMatchObject({ isReady: true });
+  });
+
+  it('answers within a second if Redis is frozen, and once the locks are closed', async () => {
+    const { clock, engine, locks } = await createService();
+    engine.stall();
+    const startMs = clock.nowMs();
+    expect(await clock.advanceUntil(locks.checkHealth())).toMatchObject({ isReady: false });
+    expect(clock.nowMs() - startMs).toBeLessThan(1_000);
+    await clock.advanceUntil(locks.close());
+    expect(await locks.checkHealth()).toMatchObject({ isReady: false, cause: 'the locks are closed' });
+  });
+
+  it('is ready while a majority is', async () => {
+    const { clock, engine, locks } = await createService(3);
+    await engine.kill();
+    expect(await clock.advanceUntil(locks.checkHealth())).toMatchObject({ isReady: true });
+  });
+});
