@@ -144,7 +144,7 @@ export class PauseReporter {
 /** Names each server that can't grant locks, and why. */
 export function describeCause(verdicts: readonly Verdict[]): string {
   const causes = verdicts.flatMap((verdict) => {
-    if (isHealthyVerdict(verdict)) return [];
+    if (verdict.kind === 'unanswered' || isHealthyVerdict(verdict)) return [];
     const server = `Redis at ${verdict.instance}`;
     if (verdict.kind === 'timed-out') return `${server} doesn't answer`;
     if (verdict.kind === 'down')

@@ -46,6 +46,9 @@ function summarise(event: LockEvent): string {
       return `release ${event.wasHeld ? 'held' : 'gone'}${event.hadEnded ? ' late' : ''}`;
     case 'grant':
       return `grant after ${event.attempts}`;
+    case 'pause':
+    case 'resume':
+      return event.kind;
   }
 }
 
@@ -129,7 +132,16 @@ describe('the counters', () => {
     await locks.acquire('b', { ttlMs: 50 });
     await advanceTime(trueClock, 60);
     const { rounds, ...others } = locks.counters;
-    expect(others).toEqual({ grants: 2, extensions: 1, refusals: 1, releases: 1, losses: 1, held: 0 });
+    expect(others).toEqual({
+      grants: 2,
+      extensions: 1,
+      refusals: 1,
+      releases: 1,
+      losses: 1,
+      held: 0,
+      waiting: 0,
+      pausedMs: 0,
+    });
     expect(rounds).toBeGreaterThanOrEqual(3);
   });
 });

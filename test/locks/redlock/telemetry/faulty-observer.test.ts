@@ -51,6 +51,11 @@ const CALLS: Readonly<Record<string, (scene: Scene, name: string) => Promise<unk
       async () => 'done',
     );
   },
+  'using after a restart': async ({ locks, node, pause }, name) => {
+    await pause(5_000);
+    node.restartWith('kept');
+    return locks.using(name, { waitMs: 15_000 }, extend);
+  },
   close: async ({ locks }, name) => {
     expectWarning('TIDELOCK_SHUTDOWN');
     const lock = await locks.acquire(name);

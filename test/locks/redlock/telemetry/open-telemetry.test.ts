@@ -106,7 +106,11 @@ describe('openTelemetry', () => {
     await locks.acquire('b', { ttlMs: 100 });
     await advanceTime(trueClock, 100);
     await flushPending();
-    expect(measured).toEqual([
+    const isWaiting = (line: string) => line.startsWith('redlock.waiting');
+    expect(measured.filter(isWaiting)).toEqual(
+      Array(3).fill(['redlock.waiting 1', 'redlock.waiting -1']).flat(),
+    );
+    expect(measured.filter((line) => !isWaiting(line))).toEqual([
       'redlock.rounds 1 won',
       'redlock.grants 1',
       'redlock.held 1',
@@ -124,6 +128,18 @@ describe('openTelemetry', () => {
       'redlock.losses 1 expired',
       'redlock.held -1',
       'redlock.hold.duration 0.097 expired',
+    ]);
+  });
+
+  it('records a pause and its duration', async () => {
+    const { client, trueClock, nodes } = quorumFixture(1);
+    const locks = client({ telemetry: openTelemetry(api) });
+    await (await locks.acquire('begin')).release();
+    nodes[0]!.restartEmpty();
+    await advanceUntilSettled(trueClock, locks.acquire('a', { waitMs: 60_000 }));
+    expect(measured.filter((line) => line.startsWith('redlock.pause'))).toEqual([
+      'redlock.pauses 1',
+      expect.stringMatching(/^redlock.pause.duration [1-9]/),
     ]);
   });
 
