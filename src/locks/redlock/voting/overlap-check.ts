@@ -32,6 +32,8 @@ import {
 } from '../script/identify.ts';
 import type { InstanceSelector } from './instance-selector.ts';
 import {
+  canBypass,
+  canWin,
   compareList,
   findDuplicates,
   findOverlap,
@@ -55,6 +57,12 @@ interface Collaborators {
   readonly instanceSelector: InstanceSelector;
 }
 
+/** The locks that the client holds. */
+export interface HeldLocks {
+  areAny(): boolean;
+  giveUp(conflict: SetupConflict): void;
+}
+
 const MIN_LEASE_MS = 1_000;
 const RENEWALS_PER_LEASE = 3;
 const MAX_FOLLOW_UPS = 4;
@@ -73,6 +81,8 @@ interface Exchange {
   readonly leaseMs: number;
   /** The list that it has stored. Those of a refused client only read. */
   storedId: string | undefined;
+  /** Whether other clients heed that list. */
+  readonly isHeeded: boolean;
   readonly admission: Admission;
   /** How many exchanges have directly led to this one. */
   readonly followUpCount: number;
@@ -90,7 +100,7 @@ export class OverlapCheck {
   /** Set while this client is refused. */
   conflict: SetupConflict | undefined;
   readonly #context: Collaborators;
-  readonly #holdsLocks: () => boolean;
+  readonly #locks: HeldLocks;
   readonly #names: readonly string[];
   /** The ID of this client's list before it knows any identity. */
   readonly #firstId: string;
@@ -128,9 +138,9 @@ export class OverlapCheck {
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(context: Collaborators, holdsLocks: () => boolean) {
+  constructor(context: Collaborators, locks: HeldLocks) {
     this.#context = context;
-    this.#holdsLocks = holdsLocks;
+    this.#locks = locks;
     this.#names = context.batchers.map(({ instance }) => encodeURIComponent(instance.name.toWellFormed()));
     this.#createdAtMs = context.settings.world.monotonicMs();
     this.#firstId = this.#createList([]).id;
@@ -225,7 +235,7 @@ export class OverlapCheck {
   }
 
   #isActive(atMs = this.#context.settings.world.monotonicMs()): boolean {
-    if (this.#holdsLocks()) return true;
+    if (this.#locks.areAny()) return true;
     const idleMs = atMs - this.#usedAtMs;
     return (
       this.conflict === undefined &&
@@ -264,6 +274,7 @@ export class OverlapCheck {
         startedAtMs,
         leaseMs: this.#leaseMs,
         storedId: list?.id,
+        isHeeded: list !== undefined && canWin(list),
         admission: this.#admission,
         followUpCount,
         requestNames: [],
@@ -335,12 +346,15 @@ export class OverlapCheck {
 
   /** Any server may be the only one that another list shares, so a list that isn't admitted yet waits for all that work. */
   #finishIfAnswered(): void {
-    const { batchers, quorum } = this.#context;
+    const { batchers, quorum, settings } = this.#context;
     if (this.#exchange?.isFinished !== false) return;
     const { awaited, replies } = this.#exchange;
     const list = this.#createList(replies);
     const hasReply = awaited.size === 0 || replies.some(Boolean);
-    const hasAllReplies = hasReply && !awaited.values().some((index) => batchers[index]!.health.isResponsive);
+    // After an outage that has outlasted the lease, every server counts as unresponsive until its first reply.
+    const hasLapsed = this.#wasAdmitted && this.#listAnnounced(settings.world.monotonicMs()).length === 0;
+    const hasAllReplies =
+      hasReply && !awaited.values().some((index) => hasLapsed || batchers[index]!.health.isResponsive);
     if (hasAllReplies || isQuorum(quorum, replies.filter((each) => showsAdmitted(each, list)).length))
       this.stopWaiting();
   }
@@ -351,8 +365,16 @@ export class OverlapCheck {
     exchange.isFinished = true;
     this.#survey = { names: this.#names, replies, tookMs, list, earlierIds: [...this.#storedUntilMs.keys()] };
     this.#compare(this.#survey, exchange);
-    if (this.conflict !== undefined) this.#withdraw(exchange);
-    if (exchange.storedId !== undefined && isQuorum(this.#context.quorum, replies.filter(Boolean).length)) {
+    if (this.conflict !== undefined) {
+      this.#withdraw(exchange);
+      // The other client only waits until this one's list expires, which a long lock would outlast.
+      this.#locks.giveUp(this.conflict);
+    }
+    if (
+      exchange.storedId !== undefined &&
+      exchange.isHeeded &&
+      isQuorum(this.#context.quorum, replies.filter(Boolean).length)
+    ) {
       this.#checkedUntilMs = startedAtMs + leaseMs - leaseMs / RENEWALS_PER_LEASE;
       this.#admit(this.#survey, exchange);
     } else {
@@ -368,7 +390,7 @@ export class OverlapCheck {
     for (const callback of [...this.#waiting]) callback();
   }
 
-  /** Holds back the servers that this client has gained, or all after a time without a lease, while a later list may hold locks. */
+  /** While a later list may hold locks, this holds back the servers that this client has gained, or all if the others could bypass it. */
   #admit(survey: Survey, { storedId, startedAtMs, leaseMs, tookMs }: Exchange): void {
     const nowMs = startedAtMs + tookMs;
     const announced = this.#listAnnounced(nowMs);
@@ -381,11 +403,13 @@ export class OverlapCheck {
       isOutdated || this.#laterLists.some((each) => isOvertaken(survey, each, wasHidden, nowMs));
     const all = [...survey.replies.keys()];
     if (!this.#isRestricted && !isOutdated) this.#wasAdmitted = true;
-    if (mustWait)
+    if (mustWait) {
+      const usable = this.#laterLists.some((each) => canBypass(survey, each, announced)) ? [] : announced;
       this.#restrict(
         survey,
-        all.filter((each) => this.#unproven.includes(each) || !announced.includes(each)),
+        all.filter((each) => this.#unproven.includes(each) || !usable.includes(each)),
       );
+    }
     const instances = all.filter((each) => survey.replies[each] && !this.#unproven.includes(each));
     for (const each of instances) this.#announcedUntilMs[each] = startedAtMs + leaseMs;
     if (instances.length > 0) this.#visibleSinceMs = undefined;

@@ -94,6 +94,19 @@ export function isOvertaken(survey: Survey, later: LaterList, wasHidden: boolean
   return wasHidden && isStarting(survey, other, source);
 }
 
+/** Whether this client could win a lock on these instances that a later list's client holds. */
+export function canBypass(
+  survey: Survey,
+  { other, source }: LaterList,
+  instances: readonly number[],
+): boolean {
+  const overlap = compareList(survey, other, source);
+  if (overlap.kind !== 'missing' || !other.wasAdmitted) return false;
+  const votes = survey.list.servers.length - survey.list.mayBeSilent;
+  const unsharedCount = instances.filter((each) => !overlap.shared.includes(each)).length;
+  return instances.length >= votes && votes - unsharedCount <= other.mayBeSilent;
+}
+
 /** Whether a client is about to replace its first list, whose names don't show that it has this client's servers. */
 function isStarting({ list, names }: Survey, other: StoredList, source: IdentityReply): boolean {
   const sharedCount = other.servers.filter(({ name }) => names.includes(name)).length;
@@ -102,6 +115,11 @@ function isStarting({ list, names }: Survey, other: StoredList, source: Identity
     source.serverTimeMs - other.rank < MAX_STARTING_MS &&
     sharedCount <= list.mayBeSilent + other.mayBeSilent
   );
+}
+
+/** Whether a list's client can win a lock. Other clients ignore a list that has too many gaps, unless it is a first list. */
+export function canWin(list: ServerList): boolean {
+  return countGaps(list) <= list.mayBeSilent || countGaps(list) === list.servers.length;
 }
 
 function countGaps({ servers }: ServerList): number {
@@ -177,9 +195,7 @@ function listRivals(survey: Survey): readonly Rival[] {
     const ownRank = findOwnRank(survey, source);
     for (const other of source.lists) {
       const isEarlier = other.rank < ownRank || (other.rank === ownRank && other.id < survey.list.id);
-      const gapCount = countGaps(other);
-      const canWin = gapCount <= other.mayBeSilent || gapCount === other.servers.length;
-      if (canWin && !seenIds.has(other.id)) rivals.push({ other, source, isEarlier });
+      if (canWin(other) && !seenIds.has(other.id)) rivals.push({ other, source, isEarlier });
       seenIds.add(other.id);
     }
   }

@@ -89,7 +89,10 @@ export class QuorumLocks {
         profile,
         checklist,
         without,
-        holdsLocks: () => this.work.lockCount > 0,
+        heldLocks: {
+          areAny: () => this.work.lockCount > 0,
+          giveUp: (conflict) => this.#giveUpLocks(conflict),
+        },
         reporter: parent?.context.reporter,
       },
       {
@@ -253,6 +256,12 @@ export class QuorumLocks {
     this.#services.outage.wakeAll();
     this.#services.recovery.onReconnect(instance);
     this.context.overlapCheck?.onReconnect();
+  }
+
+  #giveUpLocks(cause: Error): void {
+    const verdicts = this.instances.map((instance) => ({ instance, kind: 'down', cause }) as const);
+    const detail = 'was given up, because this client has been refused for a conflicting setup';
+    for (const held of this.work.listLocks()) held.markLost(verdicts, detail);
   }
 
   #isInUse(): boolean {

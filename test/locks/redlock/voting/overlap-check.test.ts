@@ -556,3 +556,46 @@ describe('the comparison', () => {
     expect(count('identify')).toBe(0);
   });
 });
+
+describe('if a conflicting client has taken a lock while a service was cut off', () => {
+  async function cutOff(options: LockOptions) {
+    const { clock, prefix, connect, start, lock, warmUp } = fixture();
+    await warmUp();
+    const unreachable = new Set<string>();
+    const servers = connect('abc').map((server) => ({
+      ...server,
+      evaluate: (...request: Parameters<typeof server.evaluate>) =>
+        unreachable.has(server.name)
+          ? Promise.reject(new Error('ECONNREFUSED'))
+          : server.evaluate(...request),
+    }));
+    const service = new Redlock(servers, { clock, prefix });
+    expect(await lock(service)).toBe('granted');
+    await clock.advanceUntil(service.acquire('leader', 3_600_000));
+    for (const name of 'abc') unreachable.add(name);
+    await clock.advanceAsync(1.5 * TTL_MS);
+    const stray = await clock.advanceUntil(start('cde').acquire('order', options));
+    const findStrayInside = () =>
+      clock.advanceUntil(service.using('order', { waitMs: 30_000 }, () => stray.isHeld));
+    return { clock, service, lock, unreachable, stray, findStrayInside };
+  }
+
+  it('the service waits for it even if their shared server comes back last', async () => {
+    const { clock, service, lock, unreachable, findStrayInside } = await cutOff({ renew: true });
+    for (const name of 'ab') unreachable.delete(name);
+    expect(await lock(service)).toBe('granted');
+    unreachable.clear();
+    await clock.advanceAsync(TTL_MS / 2);
+    expect(await findStrayInside()).toBe(false);
+  });
+
+  it.each<LockOptions>([{}, { shared: true }, { skipGracePeriod: true }])(
+    'that client gives up a long lock with %o, which would outlast the wait',
+    async (options) => {
+      const { unreachable, stray, findStrayInside } = await cutOff({ ttlMs: 60_000, ...options });
+      unreachable.clear();
+      expect(await findStrayInside()).toBe(false);
+      expect(stray.signal.reason.message).toContain('conflicting setup');
+    },
+  );
+});
