@@ -215,7 +215,7 @@ function describeRefusal(refusal: Refusal, isContention: boolean): string {
     return `could not find out whether ${lock} is taken, because contenders kept splitting the votes. Try again, or set waitMs`;
   if (refusal.pausedMs !== undefined)
     return (
-      `could not ${action} ${lock} in time, because a failover, restart or outage of Redis paused the locks for ` +
+      `could not ${action} ${lock} in time, because a grace period or an outage of Redis paused the locks for ` +
       `${(refusal.pausedMs / 1_000).toFixed(1)} s, and the calls that queued up meanwhile are still ahead. Try again later`
     );
   if (reason === 'queued') return `${lock} is held or awaited by other callers in this process`;

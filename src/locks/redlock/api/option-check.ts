@@ -75,7 +75,7 @@ const OPTION_ALIASES: Readonly<Record<string, string>> = {
   limit: 'permits',
   keyPrefix: 'prefix',
   skipGracePeriod:
-    'only acquire, using and their try forms take it. Without a grace period, a job could run twice, and an election could have two leaders',
+    'only acquire, using, their try forms and adopt take it. Without a grace period, a job could run twice, and an election could have two leaders',
   automaticExtensionThreshold: 'using() renews the lock automatically, while about half of its TTL is left',
 };
 

@@ -116,7 +116,7 @@ export class LockCalls {
       if (round.isWon) {
         // The Lock is held until the Deadline that the round's ballot gives it.
         round.reportRound(request.resources, 1);
-        this.#services.pauses.recordAnswer();
+        this.#recordPromptGrant(request, round);
         const channels = [request.keys[0]!.channel];
         const acquisition = { turn, channels, attempts: 1, waitedMs: round.tookMs, wasUncontended: true };
         resolve(this.registry.createLock(request, round, acquisition));
@@ -127,6 +127,14 @@ export class LockCalls {
         void Promise.resolve().then(() => this.#work.removeAcquisition());
       }
     });
+  }
+
+  #recordPromptGrant(request: LockRequest, round: RoundRunner): void {
+    const { pauses, backlog } = this.#services;
+    pauses.recordAnswer(request);
+    if (backlog.isEmpty) return;
+    const sinceMs = round.lease.since.monotonicMs;
+    backlog.recordAnswer({ resources: request.resources, sinceMs }, round, sinceMs + round.tookMs);
   }
 
   /** Callers of one name take turns within a process, and let the waiters of other processes go first after a contended lock. */

@@ -121,9 +121,8 @@ export class FairKind extends ExclusiveKind {
   }
 
   #recordPlace(aheadCount: number, nowMs: number): void {
-    const { services, resources } = this.caller;
     if (aheadCount >= this.#aheadCount) return;
-    if (Number.isFinite(this.#aheadCount)) services.backlog.recordMove(resources, nowMs);
+    if (Number.isFinite(this.#aheadCount)) this.caller.services.backlog.recordMove(this.caller, nowMs);
     this.#aheadCount = aheadCount;
     this.#asksAtMs = nowMs + STANDSTILL_MS;
   }

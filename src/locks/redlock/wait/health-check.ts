@@ -1,50 +1,59 @@
-/** Implements `checkHealth`. */
-import { isQuorum } from '../core/quorum.ts';
+/** Implements `checkHealth`. It takes a real lock, because a server can answer reads although it is full or a replica. */
+import { isContentionError, LockUnavailable, type Verdict } from '../error.ts';
 import { graceLeftMs } from '../failure/advice.ts';
-import { keysOf } from '../message/key.ts';
-import { peekRequest } from '../script/peek.ts';
-import { runQuery, toVerdicts } from '../voting/ask-quorum.ts';
+import type { LockOptions } from '../option.ts';
+import { toVerdicts } from '../voting/ask-quorum.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 import { describeCause, type PauseReporter } from './pause-reporter.ts';
 
 /** The result of {@link Redlock.checkHealth}. */
 export interface LockHealth {
-  /** Whether enough servers answer, and are outside a grace period, to grant a lock. */
+  /** Whether a lock can be acquired right now. */
   readonly isReady: boolean;
-  /** Why they can't, as a sentence for a log. It is undefined if they can. */
+  /** Why not, as a sentence for a log. It is undefined if it can. */
   readonly cause: string | undefined;
   /** The time until a grace period ends, in milliseconds. It is undefined if there is none, or if Redis is unavailable. */
   readonly remainingMs: number | undefined;
 }
 
 /** Kubernetes allows a probe one second by default. */
-const MAX_REPLY_WAIT_MS = 800;
-/** Nobody holds this lock, so a server in its grace period can't tell whether it is free. */
-const PROBE_NAME = 'tidelock health check';
+const TIMEOUT_MS = 900;
+const PROBE_NAME = 'tidelock:health';
 
-export async function checkHealth(context: QuorumContext, pauses: PauseReporter): Promise<LockHealth> {
-  const { settings, quorum, cancellations, batchers } = context;
-  if (cancellations.isClosed)
-    return { isReady: false, cause: 'the locks are closed', remainingMs: undefined };
-  const { answers, failures } = await runQuery(context, {
-    request: peekRequest(keysOf(settings.prefix, PROBE_NAME)),
-    select: () => true,
-    isEnough: () => true,
-    maxReplyWaitMs: MAX_REPLY_WAIT_MS,
+type Acquire = (name: string, options: LockOptions) => Promise<{ release(): Promise<unknown> }>;
+
+export async function checkHealth(
+  context: QuorumContext,
+  pauses: PauseReporter,
+  acquire: Acquire,
+): Promise<LockHealth> {
+  const { settings, batchers, quorum } = context;
+  const describe = (verdicts: readonly Verdict[] | undefined): LockHealth => ({
+    isReady: verdicts === undefined,
+    cause: verdicts && describeCause(verdicts),
+    remainingMs: (verdicts && graceLeftMs(verdicts, quorum)) || undefined,
   });
-  if (!isQuorum(quorum, answers.length)) {
-    const verdicts = toVerdicts(context, failures);
-    return {
-      isReady: false,
-      cause: describeCause(verdicts),
-      remainingMs: graceLeftMs(verdicts, quorum) || undefined,
-    };
+  const timeout = new AbortController();
+  const timer = settings.world.setTimer(() => timeout.abort(), TIMEOUT_MS, { keepsAlive: true });
+  try {
+    const lock = await acquire(PROBE_NAME, { waitMs: 0, renew: false, signal: timeout.signal });
+    void lock.release();
+  } catch (error) {
+    const silence = { kind: 'timed-out', afterMs: TIMEOUT_MS } as const;
+    if (timeout.signal.aborted)
+      return describe(
+        toVerdicts(
+          context,
+          batchers.map(({ health }) => health.describeFailure(TIMEOUT_MS) ?? silence),
+        ),
+      );
+    if (!(error instanceof LockUnavailable) || error.verdicts.length === 0)
+      return { isReady: false, cause: (error as Error).message, remainingMs: undefined };
+    // Another probe may hold the lock.
+    if (!isContentionError(error)) return describe(error.verdicts);
+  } finally {
+    timer.cancel();
   }
   // The probe has only reached one of a cluster's shards.
-  const other = batchers.some(({ isSharded }) => isSharded) ? pauses.findGracePeriod() : undefined;
-  return {
-    isReady: other === undefined,
-    cause: other && describeCause(other.verdicts),
-    remainingMs: other?.leftMs,
-  };
+  return describe(batchers.some(({ isSharded }) => isSharded) ? pauses.findPausedShards() : undefined);
 }

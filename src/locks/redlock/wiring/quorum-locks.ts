@@ -114,7 +114,7 @@ export class QuorumLocks {
       onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
       unreleasedLocks: new UnreleasedLocks(),
       cleanUps: new Set(),
-      pauses: new PauseReporter(context),
+      pauses: parent === undefined ? new PauseReporter(context) : parent.#services.pauses,
       backlog: new PauseBacklog(maxPrecautionWaitMs(context)),
     };
     this.shutdown = parent?.shutdown ?? new Shutdown(this.#services, this.work);
@@ -130,7 +130,7 @@ export class QuorumLocks {
   }
 
   checkHealth(): Promise<LockHealth> {
-    return checkHealth(this.context, this.#services.pauses);
+    return checkHealth(this.context, this.#services.pauses, (name, options) => this.acquire(name, options));
   }
 
   get quorum(): Quorum {

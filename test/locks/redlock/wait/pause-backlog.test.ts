@@ -106,10 +106,10 @@ it('a call with its own waitMs keeps that limit, and blames a pause that has use
   expect(own).toMatchObject({ tookMs: 30_000, error: { isContention: false } });
 });
 
-it('once a backlog must have drained, a busy lock fails its calls after waitMs again, as contention', async () => {
-  const { clock, call, run } = createService();
+it('once a backlog has drained, a busy lock fails its calls after waitMs again, as contention', async () => {
+  const { clock, call, run } = createService(1);
   await run(5_000, 1);
-  await clock.advanceAsync(4 * PAUSE_MS + SLACK_MS);
+  await clock.advanceAsync(1_000);
   const calls = await clock.advanceUntil(Promise.all(Array.from({ length: 20 }, () => call(1_000))));
   expect(new Set(listErrors(calls).map(({ isContention }) => isContention))).toEqual(new Set([true]));
   expect(Math.max(...calls.map(({ tookMs }) => tookMs))).toBeLessThan(WAIT_MS + SLACK_MS);

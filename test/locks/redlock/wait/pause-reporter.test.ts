@@ -88,6 +88,34 @@ it("a process that is idle after a pause doesn't count that time", async () => {
   expect(locks.counters.pausedMs).toBeLessThan(28_000);
 });
 
+it('a key of the wrong type is no pause', async () => {
+  const { clock, engine, use, lines } = await createService();
+  engine.call('LPUSH', 'lock:{broken}', 'x');
+  await expect(clock.advanceUntil(use('broken'))).rejects.toThrow('WRONGTYPE');
+  expect(lines).toEqual([]);
+});
+
+it('rare calls that fail in one outage report it once', async () => {
+  const { clock, engine, locks, lines } = await createService();
+  await engine.kill();
+  for (let count = 0; count < 5; count++) {
+    await expect(clock.advanceUntil(locks.tryAcquire('a'))).rejects.toThrow();
+    await clock.advanceAsync(5_000);
+  }
+  expect(lines).toEqual([expect.stringContaining('until Redis is back')]);
+});
+
+it("a call that skips the grace period doesn't end the pause of the others", async () => {
+  const { clock, engine, locks, use, lines } = await createService();
+  await engine.failover();
+  const call = use('a');
+  await clock.advanceAsync(1_000);
+  await clock.advanceUntil(locks.using('b', { skipGracePeriod: true }, () => {}));
+  expect(lines).toHaveLength(1);
+  await clock.advanceUntil(call);
+  expect(lines).toHaveLength(2);
+});
+
 it('contention, and a failover of one server in three, are no pause', async () => {
   const { clock, engine, locks, lines, events } = await createService(3);
   await engine.failover();
@@ -120,7 +148,32 @@ describe('checkHealth', () => {
     expect(await clock.advanceUntil(locks.checkHealth())).toMatchObject({ isReady: false });
     expect(clock.nowMs() - startMs).toBeLessThan(1_000);
     await clock.advanceUntil(locks.close());
-    expect(await locks.checkHealth()).toMatchObject({ isReady: false, cause: 'the locks are closed' });
+    expect(await locks.checkHealth()).toMatchObject({
+      isReady: false,
+      cause: expect.stringContaining('closed'),
+    });
+  });
+
+  it.each([
+    ['is full', ['maxmemory', '1'], 'OOM'],
+    ['lacks replicas', ['min-replicas-to-write', '3'], 'NOREPLICAS'],
+  ])("isn't ready if Redis answers reads, but %s", async (_, setting, cause) => {
+    const { clock, engine, locks } = await createService();
+    engine.call('CONFIG', 'SET', ...setting);
+    expect(await clock.advanceUntil(locks.checkHealth())).toMatchObject({
+      isReady: false,
+      cause: expect.stringContaining(cause),
+    });
+  });
+
+  it('is ready for probes that overlap, but not during a drain', async () => {
+    const { clock, locks, createLocks } = await createService();
+    const probes = [locks, locks, createLocks()].map((each) => each.checkHealth());
+    expect(await clock.advanceUntil(Promise.all(probes))).toMatchObject(Array(3).fill({ isReady: true }));
+    await locks.acquire('a');
+    const closed = locks.close({ drainMs: 60_000 });
+    expect(await locks.checkHealth()).toMatchObject({ isReady: false });
+    await clock.advanceUntil(closed);
   });
 
   it('is ready while a majority is', async () => {

@@ -123,3 +123,10 @@ it.each([
     expect(ttlsMs).toEqual(Array(4).fill(expect.closeTo(ttlMs, -2)));
   },
 );
+
+it('its lock can be transferred during the grace period', async () => {
+  const { clock, locks, failOver, time } = await createService();
+  await failOver();
+  const ticket = await clock.advanceUntil(locks.acquire('a', SKIP).then((lock) => lock.transfer()));
+  expect(await time(locks.adopt(ticket, SKIP, () => {}))).toBeLessThan(1_000);
+});
