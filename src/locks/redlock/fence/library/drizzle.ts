@@ -32,6 +32,8 @@ interface Session {
 
 interface Drizzle extends Queryable {
   readonly $client?: unknown;
+  /** Set by `withReplicas`. */
+  readonly $primary?: Drizzle;
   readonly session: Session;
   transaction(work: Work<Queryable>, config: unknown): unknown;
 }
@@ -78,7 +80,8 @@ function chooseTransaction(
   const pool = db.session.client;
   const runOn = (borrow: () => Promise<PooledConnection>) => async (work: Work<Queryable>, config: unknown) =>
     runPooledTransaction(await borrow(), (client) => begin(db.session, client, config), work);
-  if (dialect === 'postgres' && isPgPool(pool)) return { transaction: runOn(() => borrowFromPg(pool)) };
+  if (dialect === 'postgres' && isPgPool(pool))
+    return { transaction: runOn(() => borrowFromPg(pool, (client) => commit(db, client))) };
   if (dialect !== 'mysql') return { transaction: (work, config) => db.transaction(work, config) };
   if (!isMysqlPool(pool))
     throw new TypeError(
@@ -90,8 +93,19 @@ function chooseTransaction(
 
 /** Has Drizzle start the transaction. Its callback never settles, because the adapter commits or rolls back. */
 function begin(session: Session, client: GatedClient, config: unknown): Promise<Queryable> {
-  const copy: Session = Object.assign(Object.create(session), { client });
   return new Promise((resolve, reject) => {
-    copy.transaction((tx) => new Promise(() => resolve(tx)), config).catch(reject);
+    replaceClient(session, client)
+      .transaction((tx) => new Promise(() => resolve(tx)), config)
+      .catch(reject);
   });
+}
+
+function commit(db: Drizzle, client: GatedClient): unknown {
+  return Object.create(db.$primary ?? db, { session: { value: replaceClient(db.session, client) } }).execute(
+    'commit',
+  );
+}
+
+function replaceClient(session: Session, client: GatedClient): Session {
+  return Object.assign(Object.create(session), { client });
 }

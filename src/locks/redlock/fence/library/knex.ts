@@ -14,8 +14,13 @@ interface Connection extends RawConnection {
   __knexTxId?: unknown;
 }
 
+interface Raw {
+  client: object;
+  connection(connection: Connection): Raw;
+}
+
 interface Queryable {
-  raw(sql: string): unknown;
+  raw(sql: string): Raw;
 }
 
 interface Transaction extends Queryable {
@@ -34,7 +39,6 @@ interface Config {
 }
 
 interface Knex extends Queryable {
-  raw(sql: string): { connection(connection: Connection): unknown };
   readonly isTransaction?: boolean;
   readonly client: {
     acquireConnection(): Promise<Connection>;
@@ -68,7 +72,7 @@ export function knexFence(db: unknown, options: OrmFenceOptions): unknown {
   return new TransactionFence<Queryable, Config>({
     ...settings,
     ...(seal && { seal: seal.apply }),
-    query: (sql, tx = knex) => tx.raw(sql),
+    query: (sql, tx = knex) => skipPostProcessing(tx.raw(sql)),
     transaction(work, config) {
       if (config?.connection !== undefined)
         throw new TypeError(
@@ -82,6 +86,11 @@ export function knexFence(db: unknown, options: OrmFenceOptions): unknown {
   });
 }
 
+function skipPostProcessing(raw: Raw): Raw {
+  raw.client = Object.create(raw.client, { postProcessResponse: { value: (response: unknown) => response } });
+  return raw;
+}
+
 async function runOnOwnConnection(
   {
     knex,
@@ -93,7 +102,7 @@ async function runOnOwnConnection(
   const connection = await knex.client.acquireConnection();
   let rollback: Promise<unknown> | undefined;
   let running: RunningTransaction;
-  const raw = (sql: string) => knex.raw(sql).connection(connection);
+  const raw = (sql: string) => skipPostProcessing(knex.raw(sql).connection(connection));
   const run = (tx: Transaction) => {
     const { commit, rollback: rollBack } = tx;
     let isStopped = false;

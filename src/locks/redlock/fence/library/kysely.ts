@@ -21,6 +21,7 @@ export interface KyselyFenceOptions extends OrmFenceOptions {
 }
 
 interface Queryable {
+  withoutPlugins?(): Queryable;
   executeQuery(query: { readonly sql: string }, options?: unknown): Promise<unknown>;
 }
 
@@ -89,11 +90,11 @@ export function kyselyFence(db: unknown, options: KyselyFenceOptions): unknown {
   });
 }
 
-/** Builds the same object as `CompiledQuery.raw`. */
+/** Builds the same object as `CompiledQuery.raw`. A plugin could reshape the rows. */
 function send(through: Queryable, sql: string): Promise<unknown> {
   const query = { kind: 'RawNode', sqlFragments: [sql], parameters: [] };
   const compiled = { sql, parameters: [], query, queryId: { queryId: sql } };
-  return through.executeQuery(compiled);
+  return (through.withoutPlugins?.() ?? through).executeQuery(compiled);
 }
 
 async function runSealed(

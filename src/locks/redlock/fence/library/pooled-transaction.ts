@@ -72,12 +72,17 @@ export async function runPooledTransaction<Tx>(
   await end('COMMIT');
 }
 
-export async function borrowFromPg(pool: PgPool): Promise<PooledConnection> {
+/** @param commit sends the `COMMIT`, for a library that wraps the driver's errors */
+export async function borrowFromPg(
+  pool: PgPool,
+  commit = (client: GatedClient): unknown => client.query('COMMIT'),
+): Promise<PooledConnection> {
   const connection = await pool.connect();
   const gate = new StatementGate();
   // Without a listener, a lost connection would crash the process. The next statement reports it.
   const ignore = () => {};
   connection.on('error', ignore);
+  const send: Send = (...args) => connection.query(...args);
   return {
     gate,
     client: {
@@ -90,10 +95,10 @@ export async function borrowFromPg(pool: PgPool): Promise<PooledConnection> {
           : reply.catch((error) => callback(error));
       },
     },
-    send: (...args) => connection.query(...args),
+    send,
     async end(sql) {
       try {
-        await connection.query(sql);
+        await (sql === 'COMMIT' ? commit({ query: send }) : send(sql));
       } catch (error) {
         // After a `query_timeout`, the transaction is still open, and the connection's next user would commit it.
         connection.release(true);

@@ -9,7 +9,7 @@ import {
 import { checkShape, type TxOf, type WithMethods, type Work } from './shape.ts';
 
 interface Queryable {
-  unsafe(sql: string): unknown;
+  unsafe(sql: string): { transform?(isEnabled: false): unknown };
 }
 
 interface Postgres extends Queryable {
@@ -40,7 +40,10 @@ export function postgresJsFence(sql: unknown, options?: DriverFenceOptions): unk
   return new TransactionFence<Queryable, IsolationOptions>({
     ...parseDriverOptions('postgresJsFence', options),
     dialect: 'postgres',
-    query: (text, tx = db) => tx.unsafe(text),
+    query(text, tx = db) {
+      const query = tx.unsafe(text);
+      return query.transform?.(false) ?? query;
+    },
     transaction(work, txOptions) {
       const level = parseIsolationLevel(txOptions);
       return db.begin(level === undefined ? '' : `isolation level ${level}`, work);

@@ -8,9 +8,10 @@
  * that may have ended the transaction is followed by a check.
  */
 import type { Host } from '../../../../base/host/host.ts';
-import type { Timer, World } from '../../../../base/world.ts';
+import type { World } from '../../../../base/world.ts';
 import type { Scopes } from '../../scheduling/scopes.ts';
-import { MYSQL_SQL } from '../transaction/dialect.ts';
+import { COMMON_SQL, MYSQL_SQL } from '../transaction/dialect.ts';
+import type { LimitCallback } from '../transaction/option.ts';
 import type { Work } from './shape.ts';
 import { createEndedError, StatementGate } from './statement-gate.ts';
 
@@ -26,6 +27,7 @@ interface Operation {
   /** Undefined for a raw statement. */
   readonly model?: string;
   readonly args: unknown;
+  readonly __internalParams?: { readonly transaction?: { readonly kind: 'itx' | 'batch' } };
   query(args: unknown): PromiseLike<unknown>;
 }
 
@@ -55,6 +57,7 @@ interface PrismaContext {
 
 /** The longest delay of a timer. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+const TIMEOUT_CODE = 'P2028';
 
 export class PrismaTransaction {
   readonly #context: PrismaContext;
@@ -62,6 +65,7 @@ export class PrismaTransaction {
   #tx: Queryable | undefined;
   #queue: Promise<unknown> = Promise.resolve();
   #hasEnded = false;
+  #timeout: Error | undefined;
 
   constructor(context: PrismaContext) {
     this.#context = context;
@@ -72,26 +76,38 @@ export class PrismaTransaction {
     const { adapter, transactionOptions } = client._engineConfig ?? {};
     // Without a driver adapter, the transaction runs in Prisma's engine or service, which limits the timeout.
     const timeoutMs = adapter && (config?.timeout ?? transactionOptions?.timeout);
+    const limit: LimitCallback = (callback) => (timeoutMs ? this.#limit(callback, timeoutMs) : callback());
+    const stop = () => this.#gate.stop({ $queryRawUnsafe: (sql: string) => this.#sendCheck(sql) });
     const body = async (tx: Queryable) => {
       this.#tx = tx;
-      const start = () => work(tx, () => this.#gate.stop({ $queryRawUnsafe: (sql) => this.#sendCheck(sql) }));
-      await this.#gate.closeAfter(() => (timeoutMs ? this.#limit(start(), timeoutMs) : start()));
+      await this.#gate.closeAfter(() => work(tx, stop, limit));
       if (this.#hasEnded) throw createEndedError();
     };
     return client
       .$extends({ query: { $allOperations: (operation) => this.#intercept(operation) } })
-      .$transaction(body, timeoutMs ? { ...config, timeout: MAX_TIMEOUT_MS } : config);
+      .$transaction(body, timeoutMs ? { ...config, timeout: MAX_TIMEOUT_MS } : config)
+      .catch((error: unknown) => this.#rethrow(error));
   }
 
-  #limit(work: Promise<unknown>, timeoutMs: number): Promise<unknown> {
-    let timer: Timer | undefined;
-    return new Promise((resolve, reject) => {
-      timer = this.#context.world.setTimer(() => reject(createTimeoutError(timeoutMs)), timeoutMs);
-      work.then(resolve, reject);
-    }).finally(() => timer?.cancel());
+  #limit<T>(callback: () => T | PromiseLike<T>, timeoutMs: number): Promise<T> {
+    const { promise, reject } = Promise.withResolvers<never>();
+    const timer = this.#context.world.setTimer(
+      () => reject((this.#timeout = createTimeoutError(timeoutMs))),
+      timeoutMs,
+    );
+    return Promise.race([Promise.try(callback), promise]).finally(() => timer.cancel());
+  }
+
+  /** Gives a timeout the class of Prisma's own, which Prisma also throws for any statement in a closed transaction. */
+  async #rethrow(error: unknown): Promise<never> {
+    const timeout = this.#timeout;
+    if (timeout === undefined || error !== timeout) throw error;
+    const closed = Object(await this.#sendCheck(COMMON_SQL.ping).catch((thrown: unknown) => thrown));
+    throw closed.code === TIMEOUT_CODE ? Object.assign(closed, { message: timeout.message }) : timeout;
   }
 
   async #intercept(operation: Operation): Promise<unknown> {
+    if (operation.__internalParams?.transaction?.kind === 'batch') throw createBatchError();
     const { isMysql, senders } = this.#context;
     const send = async () => operation.query(operation.args);
     const [sender] = senders.enclosing();
@@ -130,8 +146,15 @@ export class PrismaTransaction {
   }
 }
 
-/** Has the code of Prisma's own error for this. */
 function createTimeoutError(timeoutMs: number): Error {
   const message = `the transaction was rolled back after its timeout of ${timeoutMs} ms. Do less work in it, or pass a larger timeout to entry.transaction`;
-  return Object.assign(new Error(message), { code: 'P2028' });
+  return Object.assign(new Error(message), { code: TIMEOUT_CODE });
+}
+
+/** Prisma would run the batch on another connection, outside the fence. Running only this query here would lose the tenant. */
+function createBatchError(): TypeError {
+  return new TypeError(
+    "a client extension has moved this query into its own $transaction([…]), as Prisma's recipe for row-level security does, so the " +
+      'fence cannot protect it. Give prismaFence a client without that extension, and call set_config through tx at the start of your callback',
+  );
 }

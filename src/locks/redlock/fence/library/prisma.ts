@@ -47,6 +47,7 @@ export function prismaFence(prisma: unknown, options: OrmFenceOptions): unknown 
   };
   return new TransactionFence<Queryable, PrismaConfig>({
     ...settings,
+    sharesConnection: settings.dialect === 'sqlite',
     query: (sql, tx) =>
       tx === undefined || !context.isMysql
         ? (tx ?? client).$queryRawUnsafe(sql)

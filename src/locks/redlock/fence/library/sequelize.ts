@@ -30,6 +30,9 @@ interface Sequelize {
   getDialect(): string;
 }
 
+/** Overrides the application's `query` defaults, which could reshape the rows or send a write to a replica. */
+const RAW_QUERY = { type: 'RAW', plain: false, nest: false };
+
 /**
  * Creates a fence for transactions of Sequelize 6. Pass `tx` to each call as `{ transaction: tx }`. The options of
  * `entry.transaction` are those of `sequelize.transaction`.
@@ -59,7 +62,9 @@ export function sequelizeFence(sequelize: unknown, options: OrmFenceOptions): un
   return new TransactionFence<Transaction, Config>({
     ...settings,
     ...(seal && { seal: seal.apply }),
-    query: (sql, transaction) => db.query(sql, { transaction }),
+    // That is only so for an in-memory database.
+    sharesConnection: settings.dialect === 'sqlite',
+    query: (sql, transaction) => db.query(sql, { ...RAW_QUERY, transaction }),
     async transaction(work, config = {}) {
       if (config.transaction)
         throw new TypeError(
@@ -105,7 +110,8 @@ async function liftAndRelease(
 ): Promise<void> {
   // After a deadlock, Sequelize rolls back while the callback is still running.
   finishSavepoints(tx);
-  if (await seal.lift((sql) => db.query(sql, { transaction: tx, completesTransaction: true }))) cleanUp();
+  if (await seal.lift((sql) => db.query(sql, { ...RAW_QUERY, transaction: tx, completesTransaction: true })))
+    cleanUp();
   else await Promise.allSettled([tx.forceCleanup()]);
 }
 

@@ -2,7 +2,7 @@
  * Describes the libraries' objects without importing their types. The user names the library by choosing its fence, because a
  * pool resembles a connection, and an ORM resembles its transaction. A check of an object's shape may only refuse it.
  */
-import type { StopStatements } from '../transaction/option.ts';
+export type { Work } from '../transaction/option.ts';
 
 /** Any function. */
 export type Method = (...args: never[]) => unknown;
@@ -20,9 +20,6 @@ export type ResultOf<Callee> = Callee extends (...args: never[]) => infer Result
 
 /** The `tx` that a function passes to the callback at this position. */
 export type TxOf<Callee, At extends number = 0> = ArgumentOf<ArgumentOf<Callee, At>, 0>;
-
-/** The callback of a transaction. */
-export type Work<Tx> = (tx: Tx, stop?: StopStatements<Tx>) => Promise<unknown>;
 
 export function hasMethods<Shape>(value: unknown, names: readonly (keyof Shape & string)[]): value is Shape {
   return names.every((name) => typeof Object(value)[name] === 'function');

@@ -72,6 +72,7 @@ export function typeormFence(dataSource: unknown, options: OrmFenceOptions): unk
   return new TransactionFence<Manager, { readonly isolationLevel?: string }>({
     ...settings,
     ...(seal && { seal: seal.apply }),
+    sharesConnection: settings.dialect === 'sqlite',
     query: (sql, tx = source.manager) => tx.query(sql),
     transaction(work, txOptions) {
       const level = parseLevel(txOptions);

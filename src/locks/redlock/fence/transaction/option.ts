@@ -34,15 +34,27 @@ export interface TransactionFenceOptions<Tx, TxOptions = never> {
 /**
  * Refuses the callback's further statements, because one that follows the fence's last check could end the transaction unnoticed.
  * Returns a `tx` for that check, whose statements run after those already admitted, or undefined if the transaction has ended.
+ * Returns `INTACT` instead if the server's replies have already shown that it is still open.
  */
-export type StopStatements<Tx> = () => MaybeAsync<Tx | undefined>;
+export type StopStatements<Tx> = () => MaybeAsync<Tx | undefined | typeof INTACT>;
+
+export const INTACT = /* @__PURE__ */ Symbol('intact');
+
+/** Runs the user's callback, and may fail before that has finished. */
+export type LimitCallback = <T>(callback: () => MaybeAsync<T>) => MaybeAsync<T>;
+
+/** The fence's callback for a transaction. */
+export type Work<Tx, Result = Promise<unknown>> = (
+  tx: Tx,
+  stop?: StopStatements<Tx>,
+  limit?: LimitCallback,
+) => Result;
 
 /** The fence's access to a library. The adapters in ../library can do more than a user's two functions. */
 export interface Adapter<Tx, TxOptions = never> extends TransactionFenceOptions<Tx, TxOptions> {
-  readonly transaction: (
-    work: (tx: Tx, stop?: StopStatements<Tx>) => Promise<unknown>,
-    options: TxOptions | undefined,
-  ) => unknown;
+  readonly transaction: (work: Work<Tx>, options: TxOptions | undefined) => unknown;
+  /** Whether other requests use the transaction's connection at the same time, so that a rollback would undo their writes. */
+  readonly sharesConnection?: boolean;
   /** Runs a statement that returns no rows outside any transaction, if `query` can't. */
   readonly execute?: (sql: string) => unknown;
   /** For MySQL: keeps statements from writing once this transaction has ended. `transaction` undoes it. */
@@ -69,9 +81,18 @@ export function resolveFenceOptions<Tx, TxOptions>(
     dialect,
     query,
     // A library may pass more arguments to its callback, and only an adapter may pass a second one to `work`.
-    transaction: (work, txOptions) => transaction((tx) => work(tx), txOptions),
+    transaction: (work, txOptions) => transaction((tx) => work(checkTx(tx)), txOptions),
     table: checkIdentifier(options.table ?? DEFAULT_TABLE),
   };
+}
+
+/** The setup check can't provoke the fault that ../library/prisma-transaction.ts describes. */
+function checkTx<Tx>(tx: Tx): Tx {
+  if (typeof Object(tx).$executeRawUnsafe !== 'function') return tx;
+  throw new TypeError(
+    "transactionFence can't protect a transaction of Prisma, which commits the rest of a nested write after a timeout. " +
+      'Use prismaFence(prisma, { dialect }) instead',
+  );
 }
 
 /**

@@ -1,16 +1,20 @@
 /**
  * Finds out whether a transaction is still the one that locked the fence's rows. `COMMIT` doesn't tell: it succeeds after
  * PostgreSQL has aborted the transaction, and after a deadlock or an implicit commit has ended it on MySQL.
+ *
+ * If the commit fails, it asks the database what happened. The error doesn't tell: it may come from a hook that ran after the commit.
  */
 import type { Host } from '../../../../base/host/host.ts';
 import { walkCauseChain } from '../../failure/cause-chain.ts';
-import { COMMON_SQL, DIALECTS, MYSQL_SQL } from './dialect.ts';
+import { COMMON_SQL, DIALECTS, type LockedMark, MYSQL_SQL } from './dialect.ts';
 import { type MarkTable, parseRows } from './mark-table.ts';
 import { andThen, type MaybeAsync } from './maybe-async.ts';
 import type { Adapter } from './option.ts';
 
 /** The errors with which the server rolls back: a deadlock, and a conflict under the snapshot isolation of MariaDB 11.6.2 and later. */
 const CONFLICT_ERROR_NUMBERS = [1_213, 1_020];
+/** The outage that failed the commit may also block the question about it. */
+const OUTCOME_TIMEOUT_MS = 5_000;
 
 export interface TransactionMonitor<Tx> {
   /** Whether the monitor can tell that a transaction has ended before its callback threw. */
@@ -18,9 +22,11 @@ export interface TransactionMonitor<Tx> {
   /** Sends the monitor's first statements together with those of `alongside`, and returns the result of the latter. */
   start<T>(tx: Tx, alongside: () => MaybeAsync<T>): MaybeAsync<T>;
   /** Call it once, when the callback has returned. Rejects with the driver's error if the transaction is aborted. */
-  isOpen(tx: Tx): MaybeAsync<boolean>;
+  isOpen(tx: Tx, mark: LockedMark): MaybeAsync<boolean>;
   /** Call it instead of `isOpen` if the callback has thrown `error`. */
-  hasEndedBefore(error: unknown, tx: Tx): MaybeAsync<boolean>;
+  hasEndedBefore(error: unknown, tx: Tx, mark: LockedMark): MaybeAsync<boolean>;
+  /** Whether the database confirms that a transaction whose commit has failed wrote nothing. Never rejects. */
+  isRolledBack(mark: LockedMark): MaybeAsync<boolean>;
 }
 
 interface MysqlSetup {
@@ -33,19 +39,23 @@ export function createMonitor<Tx>(
   host: Host,
   setup: MysqlSetup,
 ): TransactionMonitor<Tx> {
-  if (table.dialectName === 'mysql') return createMysqlMonitor(table, host, setup);
-  const { selectIfOpen } = DIALECTS[table.dialectName];
-  const isOpen = (tx: Tx) =>
-    selectIfOpen === undefined ||
-    host.runCheck(() => andThen(table.send(selectIfOpen, tx), (result) => parseRows(result).length > 0));
+  const { selectIfOpen, selectIfRolledBack } = DIALECTS[table.dialectName];
+  if (!selectIfOpen || !selectIfRolledBack) return createMysqlMonitor(table, host, setup);
+  const findsRow = (sql: string, tx?: Tx) =>
+    host.runCheck(() => andThen(table.send(sql, tx), (result) => parseRows(result).length > 0));
+  const isOpen = (tx: Tx, mark: LockedMark) => findsRow(selectIfOpen(table.name, mark), tx);
   return {
-    detectsEarlyEnd: selectIfOpen !== undefined,
+    // On SQLite, an error such as a full disk rolls back by itself.
+    detectsEarlyEnd: table.dialectName === 'postgres',
     start: (_, alongside) => alongside(),
     isOpen,
-    async hasEndedBefore(_, tx) {
-      // The check fails if the transaction is aborted or the connection is lost, and both roll back.
-      const [check] = await Promise.allSettled([(async () => isOpen(tx))()]);
-      return check.status === 'fulfilled' && !check.value;
+    // The check fails if the transaction is aborted or the connection is lost, and both roll back.
+    hasEndedBefore: async (_, tx, mark) => !(await Promise.try(isOpen, tx, mark).catch(() => true)),
+    isRolledBack(mark) {
+      const { promise, resolve } = Promise.withResolvers<boolean>();
+      const timer = host.setWatchdog(() => resolve(false), OUTCOME_TIMEOUT_MS);
+      Promise.try(findsRow, selectIfRolledBack(table.name, mark)).then(resolve, () => resolve(false));
+      return promise.finally(() => timer.cancel());
     },
   };
 }
@@ -92,6 +102,7 @@ function createMysqlMonitor<Tx>(
     // A conflict or a lost connection has rolled back, and applications recognise them by the driver's error.
     hasEndedBefore: async (error, tx) =>
       !isConflict(error) && !(await isOpen(tx)) && accepts(COMMON_SQL.ping, tx),
+    isRolledBack: () => false,
   };
 }
 

@@ -44,7 +44,7 @@ export function testContract(getDatabase: () => Database, getGlue: () => Glue, l
     const expected = {
       postgres: { pauses: 16, rejected: 8 },
       mysql: { pauses: 20 + 2 * leadingStatements, rejected: 12 + 2 * leadingStatements },
-      sqlite: { pauses: 16, rejected: 8 },
+      sqlite: { pauses: 18, rejected: 8 },
     }[getGlue().dialect];
     for (const protection of ['fence', 'one call'] as const)
       expect(await tryEveryPause(getDatabase(), getGlue(), protection)).toEqual({ ...expected, damaged: 0 });

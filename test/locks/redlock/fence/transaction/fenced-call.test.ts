@@ -165,6 +165,24 @@ describe('the outcome of fence.using', () => {
     },
   );
 
+  it.each([
+    ['confirms the rollback', false, { message: 'refused' }],
+    ["doesn't answer", true, { name: 'OutcomeUnknown' }],
+  ])('depends on the database after a failed commit, which %s', async (_, hangs, value) => {
+    const { call, glue, query, transaction, write } = createService();
+    const result = await call({ retries: 3 }, (entry) => {
+      const refuse = () => {
+        if (hangs) query.mockImplementationOnce(() => new Promise(() => {}));
+        throw new Error('refused');
+      };
+      transaction.mockImplementationOnce((work) =>
+        glue.transaction((tx) => work(tx).then(refuse), undefined),
+      );
+      return entry.transaction(write);
+    });
+    expect(result).toMatchObject({ value, runs: 1, writes: 0 });
+  });
+
   it("is a transaction function's timeout, after which that transaction can't commit", async () => {
     const { call, glue, pause, transaction, write } = createService();
     const result = await call({}, (entry) => {

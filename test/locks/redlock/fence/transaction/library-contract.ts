@@ -2,14 +2,15 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { OutcomeUnknown, type SqlDialect } from '../../../../../src/redlock.ts';
 import { FAILURE, ignore, readAmounts, runFenced, type Subject } from './outcome-contract.ts';
+import { toSerializable } from './own-api.ts';
 import type { Stack } from './stacks.ts';
 
-interface Library {
+export interface Library {
   readonly name: string;
   readonly dialect: SqlDialect;
   getSubject(): Subject;
-  /** Opens the stack again, with more options for its driver. */
-  reopen(config: object): Promise<Stack>;
+  /** Opens the stack again, with more options for its driver, and the source of settings for its library. */
+  reopen(config: object, settings?: string): Promise<Stack>;
 }
 
 const TRAPS: Readonly<Record<string, (library: Library) => void>> = {
@@ -28,8 +29,6 @@ export function testLibrary(library: Library): void {
   if (dialect === 'postgres' && !name.endsWith('postgres.js') && name !== 'Prisma') testQueryTimeout(library);
 
   it('passes the isolation level on', async () => {
-    const isolationLevel =
-      { Prisma: 'Serializable', Sequelize: 'SERIALIZABLE', TypeORM: 'SERIALIZABLE' }[name] ?? 'serializable';
     const { select } = getSubject().server;
     // Only at this level does a plain read take a lock.
     const isReadLocked = async () =>
@@ -44,7 +43,7 @@ export function testLibrary(library: Library): void {
             () => true,
           );
     const seen: boolean[] = [];
-    for (const options of [undefined, { isolationLevel }])
+    for (const options of [undefined, toSerializable(name)])
       await runFenced(
         getSubject(),
         async ({ send }) => {
@@ -131,7 +130,7 @@ function testPrisma(library: Library): void {
     );
 }
 
-function testTypeorm({ getSubject }: Library): void {
+function testTypeorm({ dialect, getSubject }: Library): void {
   type Manager = { transaction(work: (tx: unknown) => Promise<unknown>): Promise<unknown> };
 
   it('lets subscribers write before and after the commit', async () => {
@@ -148,6 +147,19 @@ function testTypeorm({ getSubject }: Library): void {
     });
   });
 
+  it('reports an unknown outcome if a subscriber fails after the commit', async () => {
+    const { subscribers } = getSubject().stack.db as { subscribers: object[] };
+    type Event = { readonly manager: { query(sql: string): unknown } };
+    subscribers.push({
+      afterTransactionCommit: ({ manager }: Event) => manager.query('INSERT INTO wallets VALUES (1, 0)'),
+    });
+    onTestFinished(() => void subscribers.pop());
+    expect(await runFenced(getSubject(), ({ write }) => write(1))).toEqual({
+      error: expect.any(OutcomeUnknown),
+      amounts: [1],
+    });
+  });
+
   it.each(['throws', 'returns'])(
     'rolls back everything if the callback %s during a nested transaction',
     async (ending) => {
@@ -156,7 +168,9 @@ function testTypeorm({ getSubject }: Library): void {
         await new Promise((resolve) => (tx as Manager).transaction(() => new Promise(resolve)));
         if (ending === 'throws') throw FAILURE;
       });
-      expect(error).toBeInstanceOf(ending === 'throws' ? RangeError : OutcomeUnknown);
+      // Only PostgreSQL can confirm the rollback.
+      const returned = dialect === 'postgres' ? Error : OutcomeUnknown;
+      expect(Object(error).constructor).toBe(ending === 'throws' ? RangeError : returned);
       expect(await runFenced(getSubject(), ({ write }) => write(2))).toEqual({
         error: undefined,
         amounts: [2],
@@ -230,11 +244,8 @@ function testKnex({ getSubject }: Library): void {
 }
 
 function testMysql2(library: Library): void {
-  it.each([{ rowsAsArray: true }, { nestTables: true }, { pipelining: true }, { connectionLimit: 1 }])(
-    'works on a pool with %j',
-    async (config) => {
-      const subject = await reopenSubject(library, config);
-      expect(await runFenced(subject, ({ write }) => write(1))).toEqual({ error: undefined, amounts: [1] });
-    },
-  );
+  it.each([{ pipelining: true }, { connectionLimit: 1 }])('works on a pool with %j', async (config) => {
+    const subject = await reopenSubject(library, config);
+    expect(await runFenced(subject, ({ write }) => write(1))).toEqual({ error: undefined, amounts: [1] });
+  });
 }

@@ -1,5 +1,6 @@
 /** Starts each database server when a test first needs it, with the tables of the fence's tests. */
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import pg from 'pg';
 import { findServer, MYSQLD, NEWEST_POSTGRES_BIN } from '../../../../support/installed.ts';
 import {
@@ -9,6 +10,7 @@ import {
   startMySql,
 } from '../../../../support/race/other-databases.ts';
 import { hasPostgres, startPgBouncer, startPostgres } from '../../../../support/race/postgres.ts';
+import { createTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 import { type Database, TABLES } from './pauses.ts';
 
 export interface Server extends Database {
@@ -28,7 +30,7 @@ export const SERVER_NAMES = {
   mysql: ['MySQL', 'MariaDB'],
 } as const;
 
-type ServerName = (typeof SERVER_NAMES)[keyof typeof SERVER_NAMES][number];
+type ServerName = (typeof SERVER_NAMES)[keyof typeof SERVER_NAMES][number] | 'SQLite';
 
 const OPENERS: Readonly<Record<ServerName, () => Promise<Server>>> = {
   PostgreSQL: () => openPostgres(),
@@ -36,6 +38,7 @@ const OPENERS: Readonly<Record<ServerName, () => Promise<Server>>> = {
   PgBouncer: openPgBouncer,
   MySQL: () => openMysql(startMySql),
   MariaDB: () => openMysql(startMariaDb),
+  SQLite: openSqliteFile,
 };
 
 const OTHER_TABLES = [
@@ -96,4 +99,16 @@ async function openMysql(start: typeof startMySql): Promise<Server> {
   const hasWaiter = async () =>
     (await select("SHOW STATUS LIKE 'Innodb_row_lock_current_waits'"))[0]?.Value !== '0';
   return { config, select, hasWaiter, close: () => client.end().finally(server.stop) };
+}
+
+async function openSqliteFile(): Promise<Server> {
+  const database = join(createTemporaryDirectory(), 'app.db');
+  const db = new (loadDriver('better-sqlite3'))(database).exec('PRAGMA journal_mode = WAL');
+  const select: Database['select'] = async (sql) => {
+    const statement = db.prepare(sql);
+    if (statement.reader) return statement.all();
+    statement.run();
+    return [];
+  };
+  return { config: { database }, select, close: async () => void db.close() };
 }

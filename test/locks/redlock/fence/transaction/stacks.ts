@@ -1,6 +1,6 @@
 /** Builds a small project for each driver and ORM, which creates its fence as an application would. `.ci/databases` installs the packages. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
@@ -25,7 +25,7 @@ const MYSQL_POOL = `import mysql from 'mysql2/promise';
   const pool = mysql.createPool(config);
   export const close = () => pool.end();`;
 const POSTGRES_JS = `import postgres from 'postgres';
-  const pool = postgres({ ...config, onnotice() {} });
+  const pool = postgres({ ...config, onnotice() {}, ...settings });
   export const close = () => pool.end();`;
 const SQLITE = `import Database from 'better-sqlite3';
   const pool = new Database(config.database);
@@ -38,17 +38,17 @@ const SQLITE = `import Database from 'better-sqlite3';
 const defineFence = (name: string, options: string, write: string) => `
   import { ${name}, type FenceEntry } from 'tidelock/redlock';
   export { db };
-  export const createFence = (options?: {}) => ${name}(db, { ${options}...options });
+  export const createFence = (options?: {}, on = db) => ${name}(on, { ${options}...options });
   type Tx = Awaited<ReturnType<ReturnType<typeof createFence>['enter']>> extends FenceEntry<infer Tx, infer _> ? Tx : never;
   export const write = (tx: Tx, amount: number) => ${write};
   // @ts-expect-error
   export const misspell = (tx: Tx) => tx.misspelt;
   export const writeBoth = (entry: FenceEntry<Tx>) => entry.transaction((tx) => [write(tx, 1), write(tx, 2)]);`;
 
-const prisma = (adapter: string, module: string) => `
+const prisma = (adapter: string, module: string, connection = 'config') => `
   import { ${adapter} } from '@prisma/${module}';
   import { PrismaClient } from './generated/client.js';
-  const db = new PrismaClient({ adapter: new ${adapter}(config) });
+  const db = new PrismaClient({ adapter: new ${adapter}(${connection}) });
   export const close = () => db.$disconnect();
   export const readMarks = () => db.tidelockFence.findMany();
   ${defineFence('prismaFence', 'dialect, ', 'tx.ledger.createMany({ data: [{ amount }] })')}`;
@@ -62,7 +62,7 @@ const drizzle = (module: string, core: string) => `
   ${defineFence('drizzleFence', 'dialect, ', `tx.insert(ledger).values({ amount })${core === 'sqlite' ? '.run()' : ''}`)}`;
 const typeorm = (type: string) => `
   import { DataSource } from 'typeorm';
-  const db = await new DataSource({ type: '${type}', ...config, ...{ username: config.user, extra: config } }).initialize();
+  const db = await new DataSource({ type: '${type}', ...config, ...{ username: config.user, extra: config }, ...settings }).initialize();
   export const close = () => db.destroy();
   export const isolate = (entry: Awaited<ReturnType<ReturnType<typeof createFence>['enter']>>) =>
     [entry.transaction(() => 1, { isolationLevel: 'SERIALIZABLE' }), entry.transaction(() => 1, { isolationLevel: 'serializable' })];
@@ -73,17 +73,17 @@ const kysely = (dialect: string, config: string, options = '') => `
   ${defineFence('kyselyFence', `dialect, ${options}`, "tx.insertInto('ledger').values({ amount }).execute()")}`;
 const knex = (client: string, connection = 'config') => `
   import knex from 'knex';
-  const db = knex({ client: '${client}', connection: ${connection}, useNullAsDefault: true, log: { warn() {} } });
+  const db = knex({ client: '${client}', connection: ${connection}, useNullAsDefault: true, log: { warn() {} }, ...settings });
   export const close = () => db.destroy();
   ${defineFence('knexFence', 'dialect, ', "tx('ledger').insert({ amount })")}`;
 const sequelize = (dialect: string) => `
   import { Sequelize } from 'sequelize';
-  const db = new Sequelize({ dialect: '${dialect}', ...config, username: config.user, dialectOptions: config, logging: false });
+  const db = new Sequelize({ dialect: '${dialect}', ...config, username: config.user, dialectOptions: config, logging: false, ...settings });
   export const close = () => db.close();
   ${defineFence('sequelizeFence', 'dialect, ', "db.getQueryInterface().bulkInsert('ledger', [{ amount }], { transaction: tx })")}`;
 const driver = (name: string, write: string) => `const db = pool; ${defineFence(name, '', write)}`;
 
-/** The source of each stack. It connects with the global `config`. */
+/** The source of each stack. It connects with the global `config`, and passes the global `settings` to its library. */
 export const STACKS: Readonly<Record<SqlDialect, Readonly<Record<string, string>>>> = {
   postgres: {
     pg: PG_POOL + driver('pgFence', "tx.query('INSERT INTO ledger VALUES ($1)', [amount])"),
@@ -108,6 +108,7 @@ export const STACKS: Readonly<Record<SqlDialect, Readonly<Record<string, string>
   sqlite: {
     'better-sqlite3':
       SQLITE + driver('betterSqlite3Fence', "tx.prepare('INSERT INTO ledger VALUES (?)').run(amount)"),
+    Prisma: prisma('PrismaBetterSqlite3', 'adapter-better-sqlite3', '{ url: config.database }'),
     Drizzle: SQLITE + drizzle('better-sqlite3', 'sqlite'),
     TypeORM: typeorm('better-sqlite3'),
     Kysely: SQLITE + kysely('SqliteDialect', 'database: pool'),
@@ -135,7 +136,8 @@ model Item {
 export interface Stack {
   /** The library's own object. */
   readonly db: unknown;
-  createFence(options?: Partial<OrmFenceOptions>): TransactionFence<unknown, object>;
+  /** @param db replaces the library's object */
+  createFence(options?: Partial<OrmFenceOptions>, db?: unknown): TransactionFence<unknown, object>;
   /** Inserts a row into `ledger` with the library's own API. Some libraries only do so once the result is awaited. */
   write(tx: unknown, amount: number): PromiseLike<unknown>;
   /** Reads the fence's table through the manual's schema. */
@@ -151,7 +153,10 @@ export class StackProject {
   constructor(root: string) {
     this.#root = root;
     symlinkSync(MODULES, join(root, 'node_modules'));
-    writeFileSync(join(root, 'config.d.ts'), 'declare const config: { user: string; database: string };');
+    writeFileSync(
+      join(root, 'config.d.ts'),
+      'declare const config: { user: string; database: string }, settings: {};',
+    );
     for (const dialect of Object.keys(STACKS) as SqlDialect[]) {
       for (const [name, source] of Object.entries(STACKS[dialect])) {
         const directory = join(root, dialect, name);
@@ -162,14 +167,14 @@ export class StackProject {
           mkdirSync(join(directory, 'node_modules'));
           symlinkSync(join(ROOT, 'node_modules/postgres'), join(directory, 'node_modules/postgres'));
         }
-        if (name === 'Prisma')
-          generatePrismaClient(directory, dialect === 'postgres' ? 'postgresql' : dialect);
       }
     }
   }
 
-  async open(dialect: SqlDialect, name: string, config: object): Promise<Stack> {
+  /** @param settings the source of an object, which can contain functions */
+  async open(dialect: SqlDialect, name: string, config: object, settings = '{}'): Promise<Stack> {
     const directory = join(this.#root, dialect, name);
+    if (name === 'Prisma') generatePrismaClient(directory, dialect);
     const outfile = join(directory, `main-${this.#opened++}.mjs`);
     const source = { path: pathToFileURL(join(ROOT, 'src/redlock.ts')).href, external: true };
     await build({
@@ -178,6 +183,7 @@ export class StackProject {
         { name: 'tidelock', setup: ({ onResolve }) => onResolve({ filter: /^tidelock\// }, () => source) },
       ],
       define: { config: JSON.stringify(config) },
+      banner: { js: `const settings = ${settings};` },
       bundle: true,
       packages: 'external',
       platform: 'node',
@@ -189,6 +195,8 @@ export class StackProject {
 
   /** Returns the path of a configuration that checks all stacks against their libraries' types. */
   writeTsconfig(): string {
+    for (const dialect of Object.keys(STACKS))
+      generatePrismaClient(join(this.#root, dialect, 'Prisma'), dialect);
     const compilerOptions = {
       strict: true,
       module: 'preserve',
@@ -213,12 +221,16 @@ export class StackProject {
   }
 }
 
-function generatePrismaClient(cwd: string, provider: string): void {
+function generatePrismaClient(cwd: string, dialect: string): void {
+  if (existsSync(join(cwd, 'generated'))) return;
+  const provider = dialect === 'postgres' ? 'postgresql' : dialect;
+  const marks =
+    dialect === 'sqlite' ? sampleAfter('For Prisma').replaceAll(/@db\.\S+/g, '') : sampleAfter('For Prisma');
   const generator =
     'generator client {\nprovider = "prisma-client"\noutput = "generated"\nmoduleFormat = "esm"\n}';
   writeFileSync(
     join(cwd, 'schema.prisma'),
-    `${generator}\ndatasource db {\nprovider = "${provider}"\n}\n${sampleAfter('For Prisma')}${PRISMA_MODELS}`,
+    `${generator}\ndatasource db {\nprovider = "${provider}"\n}\n${marks}${PRISMA_MODELS}`,
   );
   // These variables keep Prisma offline. Generating a client doesn't run the migration engine.
   const env = { ...process.env, CHECKPOINT_DISABLE: '1', PRISMA_SCHEMA_ENGINE_BINARY: '/bin/false' };
