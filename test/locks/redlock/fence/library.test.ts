@@ -5,7 +5,14 @@ import { Engine } from '../../../../src/index.ts';
 import * as redlock from '../../../../src/redlock.ts';
 import { openPglite } from '../../../support/pglite.ts';
 
-const DRIVERS = ['pgFence', 'postgresJsFence', 'mysql2Fence', 'pgliteFence', 'betterSqlite3Fence'] as const;
+const DRIVERS = [
+  'pgFence',
+  'postgresJsFence',
+  'bunSqlFence',
+  'mysql2Fence',
+  'pgliteFence',
+  'betterSqlite3Fence',
+] as const;
 const ORMS = [
   'prismaFence',
   'drizzleFence',
@@ -41,6 +48,11 @@ it.each([
 it("refuses Drizzle on a MySQL driver whose connections it can't hold", () => {
   const db = { $client: {}, session: { client: { execute: method } }, execute: method, transaction: method };
   expect(call('drizzleFence', db, { dialect: 'mysql' })).toThrow('needs a Drizzle on a pool of mysql2');
+});
+
+it('refuses Prisma 8 on another database than PostgreSQL', () => {
+  const db = { query: method, transaction: method, runtime: method };
+  expect(call('prismaFence', db, { dialect: 'sqlite' })).toThrow("only supports the dialect 'postgres'");
 });
 
 it('commits, rolls back and confirms reads with PGlite', async () => {

@@ -1,10 +1,10 @@
 /** The fence for Prisma. */
-
 import { RealWorld } from '../../../../base/world.ts';
 import { Scopes } from '../../scheduling/scopes.ts';
 import { resolveHost } from '../../wiring/host.ts';
 import { TransactionFence } from '../transaction/transaction-fence.ts';
 import { type OrmFenceOptions, parseOrmOptions } from './option.ts';
+import { adaptPrisma8 } from './prisma-8.ts';
 import {
   type PrismaClient,
   type PrismaConfig,
@@ -12,11 +12,11 @@ import {
   type Queryable,
   type Sender,
 } from './prisma-transaction.ts';
-import { type ArgumentOf, checkShape, type TxOf, type WithMethods } from './shape.ts';
+import { type ArgumentOf, checkShape, hasMethods, type TxOf, type WithMethods } from './shape.ts';
 
 /**
- * Creates a fence for interactive transactions of Prisma. `tx` and the options of `entry.transaction`, such as `timeout`, are those
- * of `prisma.$transaction`.
+ * Creates a fence for interactive transactions of Prisma 7, or of Prisma 8 on PostgreSQL. `tx` and the options of `entry.transaction`,
+ * such as `timeout`, are those of `prisma.$transaction`, or of `db.transaction` in version 8.
  *
  * @throws TypeError if `prisma` is a transaction, if its pg pool has a `query_timeout`, or if an option is invalid.
  * @example
@@ -29,8 +29,14 @@ export function prismaFence<Client extends WithMethods<'$queryRawUnsafe' | '$tra
   prisma: Client,
   options: OrmFenceOptions,
 ): TransactionFence<TxOf<Client['$transaction']>, ArgumentOf<Client['$transaction'], 1>>;
+export function prismaFence<Client extends WithMethods<'query' | 'transaction' | 'runtime'>>(
+  db: Client,
+  options: OrmFenceOptions & { readonly dialect: 'postgres' },
+): TransactionFence<TxOf<Client['transaction']>, ArgumentOf<Client['transaction'], 1>>;
 export function prismaFence(prisma: unknown, options: OrmFenceOptions): unknown {
   const settings = parseOrmOptions('prismaFence', options);
+  if (!hasMethods<PrismaClient>(prisma, ['$queryRawUnsafe']))
+    return new TransactionFence(adaptPrisma8(prisma, settings));
   const client = checkShape<PrismaClient>(
     prisma,
     ['$queryRawUnsafe', '$transaction', '$extends', '$connect'],

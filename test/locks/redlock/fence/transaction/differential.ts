@@ -320,6 +320,7 @@ export function testDifferences(library: Library): void {
 
     if (dialect === 'postgres') testIgnoredFailures(library);
     if (dialect === 'sqlite') testSqlite(library);
+    if (name.startsWith('Prisma')) testTimeouts(library);
     if (name === 'Prisma') testPrisma(library);
   });
 }
@@ -402,8 +403,8 @@ function testSqlite(library: Library): void {
     });
 }
 
-function testPrisma(library: Library): void {
-  const { dialect, getSubject } = library;
+function testTimeouts(library: Library): void {
+  const { name, dialect } = library;
   const TIMEOUT_MS = 500;
   const SLEEP = { postgres: "DO 'BEGIN PERFORM pg_sleep(0.6); END'", mysql: 'SELECT SLEEP(0.6)' };
   const pause = () => new Promise((resolve) => setTimeout(resolve, TIMEOUT_MS + 100));
@@ -413,8 +414,13 @@ function testPrisma(library: Library): void {
     ['between two statements', [1, pause, 2]],
   ])('has the same outcome after a timeout %s', async (_, steps) => {
     const outcome = await new Comparison(library).expectEqual(steps, { timeout: TIMEOUT_MS });
-    expect(outcome).toMatchObject({ error: { code: 'P2028' }, amounts: [] });
+    const code = name === 'Prisma' ? 'P2028' : 'RUNTIME.TRANSACTION_TIMEOUT';
+    expect(outcome).toMatchObject({ error: { code }, amounts: [] });
   });
+}
+
+function testPrisma(library: Library): void {
+  const { dialect, getSubject } = library;
 
   it('refuses two functions of transactionFence, which can commit half of a nested write', async () => {
     const db: Untyped = getSubject().stack.db;

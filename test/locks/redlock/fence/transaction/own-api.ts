@@ -58,6 +58,15 @@ const APIS: Readonly<Record<string, OwnApi>> = {
     transact: (db, work, options) => db.$transaction(work, options),
     send: (tx, sql) => (isSelect(sql) ? tx.$queryRawUnsafe(sql) : tx.$executeRawUnsafe(sql)),
   },
+  'Prisma 8': {
+    transact: transaction,
+    send(tx, sql) {
+      const statement = tx.raw.sql([sql]);
+      return isSelect(sql)
+        ? tx.query(statement.returnsRow({ paid_amount: 'pg/int4@1' }).build())
+        : tx.execute(statement.affectedCount().build());
+    },
+  },
   Drizzle: DRIZZLE,
   'Drizzle with postgres.js': DRIZZLE,
   TypeORM: {

@@ -52,6 +52,14 @@ const prisma = (adapter: string, module: string, connection = 'config') => `
   export const close = () => db.$disconnect();
   export const readMarks = () => db.tidelockFence.findMany();
   ${defineFence('prismaFence', 'dialect, ', 'tx.ledger.createMany({ data: [{ amount }] })')}`;
+const PRISMA_8 = `
+  import { defineContract, postgres15, postgresDriver } from '@prisma/orm-postgres/contract-builder';
+  import postgres from '@prisma/orm-postgres/runtime';
+  const contract = defineContract({ requiredCapabilities: [...postgres15, ...postgresDriver] }, ({ model, field, type }) => ({
+    models: { ledger: model('ledger', { fields: { amount: field.column(type.Int()).id() } }) },
+  }));
+  const db = postgres({ contract, pg: pool, verifyContractSignature: false });
+  ${defineFence('prismaFence', 'dialect, ', 'tx.orm.public.ledger.create({ amount })')}`;
 const drizzle = (module: string, core: string) => `
   ${core === 'sqlite' ? '' : sampleAfter('For Drizzle').replaceAll('pg', core)}
   import { drizzle } from 'drizzle-orm/${module}';
@@ -95,6 +103,7 @@ export const STACKS: Readonly<Record<SqlDialect, Readonly<Record<string, string>
     Kysely: PG_POOL + kysely('PostgresDialect', 'pool: pool', 'pool, '),
     Knex: knex('pg'),
     Sequelize: sequelize('postgres'),
+    'Prisma 8': PG_POOL + PRISMA_8,
   },
   mysql: {
     mysql2: MYSQL_POOL + driver('mysql2Fence', "tx.execute('INSERT INTO ledger VALUES (?)', [amount])"),
