@@ -30,8 +30,8 @@ export interface Host {
   listNewServerFlags(address: string): readonly ('is_local' | 'is_test')[];
   /** Whether the host has removed the lock with this value from Redis, so that nobody needs to ask. */
   hasRemovedLock(value: string): boolean;
-  /** Whether a fence may write the marks of a lock with many names in one statement. */
-  allowsBatchedMarks(): boolean;
+  /** Whether a fence may send several steps in one query: the marks of a lock with many names, or `BEGIN` and its first statement. */
+  allowsBatching(): boolean;
   /** Whether the process may be a copy that was restored from a memory snapshot. */
   clonesProcesses(): boolean;
   /** Whether other clients may list other servers, so that quorums must compare their lists. */

@@ -14,7 +14,7 @@ it("a World's host replaces only the methods that it has", () => {
   const host = resolveHost(
     Object.assign(new ManualWorld(), { [HOST_KEY]: { mayMixServerLists: () => false } }),
   );
-  expect([host.mayMixServerLists(), host.allowsBatchedMarks()]).toEqual([false, true]);
+  expect([host.mayMixServerLists(), host.allowsBatching()]).toEqual([false, true]);
 });
 
 it('an installed host takes over from one that was resolved earlier, until it is removed', () => {

@@ -21,7 +21,7 @@ export function resolveHost(world: World & { readonly [HOST_KEY]?: Partial<Host>
     identifyProcess: () => current().identifyProcess(),
     listNewServerFlags: (address) => current().listNewServerFlags(address),
     hasRemovedLock: (value) => current().hasRemovedLock(value),
-    allowsBatchedMarks: () => current().allowsBatchedMarks(),
+    allowsBatching: () => current().allowsBatching(),
     clonesProcesses: () => current().clonesProcesses(),
     mayMixServerLists: () => current().mayMixServerLists(),
   };
@@ -39,7 +39,7 @@ function createProcessHost(world: World): Host {
     identifyProcess: () => world,
     listNewServerFlags,
     hasRemovedLock: () => false,
-    allowsBatchedMarks: () => true,
+    allowsBatching: () => true,
     clonesProcesses: () => world instanceof RealWorld,
     mayMixServerLists: () => true,
   };

@@ -1,4 +1,5 @@
 /** The fence for pg (node-postgres). */
+import { resolveHost } from '../../wiring/host.ts';
 import { TransactionFence } from '../transaction/transaction-fence.ts';
 import {
   type DriverFenceOptions,
@@ -34,6 +35,7 @@ export function pgFence(pool: unknown, options?: DriverFenceOptions): unknown {
     throw new TypeError(
       'pgFence needs a Pool of pg, because a Client can only run one transaction at a time',
     );
+  const host = resolveHost();
   return new TransactionFence<GatedClient, IsolationOptions>({
     ...parseDriverOptions('pgFence', options),
     dialect: 'postgres',
@@ -41,10 +43,24 @@ export function pgFence(pool: unknown, options?: DriverFenceOptions): unknown {
     async transaction(work, txOptions) {
       const level = parseIsolationLevel(txOptions);
       const begin = async (client: GatedClient) => {
-        await client.query(level === undefined ? 'BEGIN' : `BEGIN ISOLATION LEVEL ${level}`);
+        const sql = level === undefined ? 'BEGIN' : `BEGIN ISOLATION LEVEL ${level}`;
+        if (host.allowsBatching()) return prependOnce(client, sql);
+        await client.query(sql);
         return client;
       };
       await runPooledTransaction(await borrowFromPg(pool), begin, work);
     },
   });
+}
+
+/** Saves a round trip. A transaction's first statement is the fence's own, and has no parameters. */
+function prependOnce(client: GatedClient, sql: string): GatedClient {
+  let isFirst = true;
+  return {
+    query(...args) {
+      if (!isFirst) return client.query(...args);
+      isFirst = false;
+      return client.query(`${sql}; ${args[0]}`).then((results) => [results].flat().at(-1));
+    },
+  };
 }

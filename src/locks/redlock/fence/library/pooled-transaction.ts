@@ -1,4 +1,6 @@
 /** Runs a transaction on a connection of a pg or mysql2 pool, and only returns that connection if it is known to be clean. */
+import { isThenable } from '../../../../base/input/value-kind.ts';
+import { INTACT } from '../transaction/option.ts';
 import type { SessionSeal } from './session-seal.ts';
 import type { Work } from './shape.ts';
 import { createEndedError, StatementGate } from './statement-gate.ts';
@@ -39,9 +41,14 @@ export interface PooledConnection {
   readonly client: GatedClient;
   /** Sends a statement past the gate. */
   readonly send: Send;
+  /** Whether the replies so far show that the transaction is still open. */
+  isIntact(): boolean;
   /** Sends `COMMIT` or `ROLLBACK` past the gate, and releases or closes the connection. */
   end(sql: 'COMMIT' | 'ROLLBACK'): Promise<void>;
 }
+
+/** PostgreSQL's tags for the common commands that can't end a transaction, unless they fail. */
+const HARMLESS_COMMANDS = ['BEGIN', 'SELECT', 'INSERT', 'UPDATE', 'DELETE', 'MERGE', 'SET'];
 
 /** A `Client` has the same methods as a `Pool`. */
 export function isPgPool(value: unknown): value is PgPool {
@@ -56,14 +63,18 @@ export function isMysqlPool(value: unknown): value is MysqlPool {
 
 /** @param begin starts the transaction through the client, and returns the callback's `tx` */
 export async function runPooledTransaction<Tx>(
-  { gate, client, send, end }: PooledConnection,
+  { gate, client, send, isIntact, end }: PooledConnection,
   begin: (client: GatedClient) => Promise<Tx>,
   work: Work<Tx>,
 ): Promise<void> {
   // The fence calls `query` on a driver's `tx`, and `execute` on Drizzle's.
   const bypass = { query: send, execute: send } as Tx;
+  const stop = async () => {
+    const tx = await gate.stop(bypass);
+    return isIntact() ? INTACT : tx;
+  };
   try {
-    await gate.closeAfter(async () => work(await begin(client), () => gate.stop(bypass)));
+    await gate.closeAfter(async () => work(await begin(client), stop));
   } catch (error) {
     // If the rollback fails, closing the connection has the same effect.
     await Promise.allSettled([end('ROLLBACK')]);
@@ -79,15 +90,16 @@ export async function borrowFromPg(
 ): Promise<PooledConnection> {
   const connection = await pool.connect();
   const gate = new StatementGate();
+  let isIntact = true;
+  const doubt = () => void (isIntact = false);
   // Without a listener, a lost connection would crash the process. The next statement reports it.
-  const ignore = () => {};
-  connection.on('error', ignore);
-  const send: Send = (...args) => connection.query(...args);
+  connection.on('error', doubt);
+  const send: Send = (...args) => watchReply(connection.query(...args), doubt);
   return {
     gate,
     client: {
       query(...args) {
-        const reply = gate.admit(() => connection.query(...args));
+        const reply = gate.admit(() => send(...args));
         const callback = args.at(-1);
         // A caller that passes a callback ignores the result, so a refusal would be an unhandled rejection.
         return gate.isOpen || typeof callback !== 'function'
@@ -96,6 +108,7 @@ export async function borrowFromPg(
       },
     },
     send,
+    isIntact: () => isIntact,
     async end(sql) {
       try {
         await (sql === 'COMMIT' ? commit({ query: send }) : send(sql));
@@ -104,10 +117,20 @@ export async function borrowFromPg(
         connection.release(true);
         throw error;
       }
-      connection.off('error', ignore);
+      connection.off('error', doubt);
       connection.release(false);
     },
   };
+}
+
+/** Calls `doubt` before the reply is passed on, unless it rules out the transaction's end. A cursor or a callback hides its reply. */
+function watchReply(reply: Promise<unknown>, doubt: () => void): Promise<unknown> {
+  const check = (results: unknown) => {
+    if (![results].flat().every((result) => HARMLESS_COMMANDS.includes(Object(result).command))) doubt();
+  };
+  if (isThenable(reply as unknown)) reply.then(check, doubt);
+  else doubt();
+  return reply;
 }
 
 export async function borrowFromMysql(pool: MysqlPool, seal: SessionSeal): Promise<PooledConnection> {
@@ -126,6 +149,7 @@ export async function borrowFromMysql(pool: MysqlPool, seal: SessionSeal): Promi
     gate,
     client,
     send: (...args) => connection.query(...args),
+    isIntact: () => false,
     async end(sql) {
       let isClean = false;
       try {

@@ -52,7 +52,7 @@ export class MarkWriter<Tx> {
   async write(holder: Holder): Promise<readonly MarkBatch[]> {
     const { resources, handle } = holder;
     const callers = handle?.isNested === true ? this.#listCallers(handle) : [];
-    const isBatched = resources.length > MAX_UNBATCHED_NAMES && this.#host.allowsBatchedMarks();
+    const isBatched = resources.length > MAX_UNBATCHED_NAMES && this.#host.allowsBatching();
     const batches: MarkBatch[] = [];
     for (const batch of isBatched ? [resources] : resources.map((resource) => [resource]))
       batches.push(await this.#writeBatch(holder, batch));

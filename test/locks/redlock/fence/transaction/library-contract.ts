@@ -1,6 +1,8 @@
 /** Tests what each adapter assumes about its library, and the traps that only that library has. */
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { OutcomeUnknown, type SqlDialect } from '../../../../../src/redlock.ts';
+import { loadDriver } from '../../../../support/race/other-databases.ts';
+import { createLocks } from './contract.ts';
 import { FAILURE, ignore, readAmounts, runFenced, type Subject } from './outcome-contract.ts';
 import { toSerializable } from './own-api.ts';
 import type { Stack } from './stacks.ts';
@@ -218,6 +220,35 @@ function testKysely({ getSubject }: Library): void {
 }
 
 function testPg({ getSubject }: Library): void {
+  type Client = { query(sql: string, callback?: () => void): unknown };
+
+  it.each([
+    ['INSERT INTO ledger VALUES (1)', 4],
+    ['INSERT INTO ledger VALUES (1); SAVEPOINT own; ROLLBACK TO own', 5],
+  ])('sends %s in %i round trips, including enter', async (sql, count) => {
+    const fence = getSubject().stack.createFence();
+    const call = () =>
+      fence.using(createLocks(), 'a', (entry) => entry.transaction((tx) => (tx as Client).query(sql)));
+    await call();
+    await getSubject().server.select('DELETE FROM tidelock_fences');
+    const query = vi.spyOn(loadDriver('pg').Client.prototype, 'query');
+    onTestFinished(() => query.mockRestore());
+    await call();
+    expect(query).toHaveBeenCalledTimes(count);
+  });
+
+  it.each<[string, (tx: Client) => unknown]>([
+    ['among other statements', (tx) => tx.query('SELECT 1; COMMIT; BEGIN; SELECT 1')],
+    ['with a callback', (tx) => new Promise<void>((resolve) => tx.query('COMMIT AND CHAIN', resolve))],
+  ])('notices a COMMIT %s', async (_, commit) => {
+    const result = await runFenced(getSubject(), async ({ tx, write }) => {
+      await write(1);
+      await commit(tx as Client);
+      await write(2);
+    });
+    expect(result).toEqual({ error: expect.any(OutcomeUnknown), amounts: [1] });
+  });
+
   it('refuses a late statement through its callback', async () => {
     let late: Promise<unknown> | undefined;
     const result = await runFenced(getSubject(), async ({ tx, write }) => {
