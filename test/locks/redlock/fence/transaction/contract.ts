@@ -165,7 +165,8 @@ export function testBlocking(getDatabase: () => Database, getGlue: () => Glue): 
       let rival: Promise<unknown> | undefined;
       const query: Glue['query'] = async (sql, tx) => {
         const rows = await getGlue().query(sql, tx);
-        await afterQuery();
+        // On MySQL, a savepoint comes first, and no row is locked yet when its reply arrives.
+        if (!sql.startsWith('SAVEPOINT')) await afterQuery();
         return rows;
       };
       const afterQuery = vi.fn();
