@@ -97,6 +97,16 @@ it('commits, rolls back and confirms reads with PGlite', async () => {
     { amount: 6 },
   ]);
 
+  await db.exec('CREATE TABLE seats (id INT UNIQUE DEFERRABLE INITIALLY DEFERRED)');
+  const refused = fence.using(locks, 'a', (entry) =>
+    entry.transaction((tx) => tx.query('INSERT INTO seats VALUES (1), (1)')),
+  );
+  await expect(refused).rejects.toMatchObject({ code: '23505' });
+  const unawaited = fence.using(locks, 'a', (entry) =>
+    entry.transaction((tx) => void tx.query('SELECT 1 / 0').catch(method)),
+  );
+  await expect(unawaited).rejects.toMatchObject({ code: '25P02' });
+
   const overtaken = fence.using(locks, 'a', () => db.exec("UPDATE marks SET entry = 'later'"));
   await expect(overtaken).rejects.toBeInstanceOf(redlock.StaleToken);
 });
