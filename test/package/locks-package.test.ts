@@ -82,7 +82,7 @@ describe('the package', () => {
       });
       const lua = [...LOCK_SCRIPTS, ...INCLUDED_FILES].flatMap((file) => {
         const [, header = '', rest = ''] =
-          /^((?:--(?!- @include ).*\n)*)([^]*)/.exec(readProjectFile(file)) ?? [];
+          /^((?:--(?!- @include ).*\n)*)([\s\S]*)/.exec(readProjectFile(file)) ?? [];
         const fragments = rest.split(/^--- @include .+$/m);
         return [header, ...fragments.map((text) => text.trim().replace(/[\\`]/g, '\\$&'))];
       });

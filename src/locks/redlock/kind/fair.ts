@@ -8,11 +8,11 @@
  * tickets concurrently or don't use `fair`. The queues only decide the order; mutual exclusion doesn't depend on them.
  */
 
-import { askForBlocker } from '../wait/blocker.ts';
 import { isQuorum, type Quorum } from '../core/quorum.ts';
 import { keysOf, type ResourceKeys } from '../message/key.ts';
 import { type Place, type QueueAction, queueRequest } from '../script/queue.ts';
 import { runQuery, toVerdicts } from '../voting/ask-quorum.ts';
+import { askForBlocker } from '../wait/blocker.ts';
 import type { Caller } from '../wait/caller.ts';
 import { NO_TURN } from '../wait/local-queue.ts';
 import { ExclusiveKind } from './exclusive.ts';

@@ -2,11 +2,12 @@
  * Makes it visible when a grace period or an outage holds up a quorum's lock calls: with a warning and an event when that begins,
  * and again when it ends. All calls, names and hash slots share one pause.
  */
-import type { ResourceKeys } from '../message/key.ts';
+
 import type { Timer } from '../../../base/world.ts';
 import { isHealthyVerdict, type Verdict } from '../error.ts';
 import { graceLeftMs } from '../failure/advice.ts';
 import { describeVote, QUARANTINE_CAUSES } from '../failure/describe-vote.ts';
+import type { ResourceKeys } from '../message/key.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 import { precautionLeftMs } from './precaution.ts';
 import { MAX_REPORT_GAP_MS } from './retry.ts';

@@ -3,16 +3,13 @@
  * lua/locks/README.md lists in reading order.
  */
 
-import { checkHealth, type LockHealth } from '../wait/health-check.ts';
-import { ReentrantLocks } from '../call/reentrant.ts';
-import { PauseReporter } from '../wait/pause-reporter.ts';
-import { PauseBacklog } from '../wait/pause-backlog.ts';
 import { createPerProcess } from '../../../base/host/host.ts';
 import type { Instance } from '../../../client/instance.ts';
 import type { Lock } from '../api/lock.ts';
 import { type LockCallback, withLockScope } from '../call/callback.ts';
 import { LockCalls } from '../call/lock-calls.ts';
 import { type LockRequest, parseRequest } from '../call/lock-request.ts';
+import { ReentrantLocks } from '../call/reentrant.ts';
 import type { Quorum } from '../core/quorum.ts';
 import { ignoreContention } from '../error.ts';
 import type { HeldLock } from '../hold/held-lock.ts';
@@ -28,9 +25,12 @@ import { areClientsClosed, buildContext, type QuorumContext } from '../voting/qu
 import { Recovery } from '../voting/recovery.ts';
 import type { Safeguards } from '../voting/safeguards.ts';
 import type { CampaignTerms, SharedServices } from '../wait/caller.ts';
+import { checkHealth, type LockHealth } from '../wait/health-check.ts';
 import { LocalQueue } from '../wait/local-queue.ts';
 import { Outage } from '../wait/outage.ts';
 import { passOn } from '../wait/pass-on.ts';
+import { PauseBacklog } from '../wait/pause-backlog.ts';
+import { PauseReporter } from '../wait/pause-reporter.ts';
 import { maxPrecautionWaitMs, waitOutPrecautions } from '../wait/precaution.ts';
 import { ReleaseFeed } from '../wait/release-feed.ts';
 import { UnreleasedLocks } from '../wait/unreleased-locks.ts';

@@ -8,8 +8,8 @@ import { sleep } from '../scheduling/sleep.ts';
 import { retryDelayMs } from '../wait/retry.ts';
 import type { QuorumLocks } from './quorum-locks.ts';
 
-/** The key of the Redlock's method that provides its host. It is global, because the fence may come from another copy of this package. */
-export const WITH_HOST: unique symbol = Symbol.for('tidelock.withHost');
+/** The key of the Redlock's method that provides its `FenceServices`. It is global, because the fence may come from another copy of this package. */
+export const WITH_SERVICES: unique symbol = Symbol.for('tidelock.withHost');
 
 /** A {@link Redlock}, from any copy of tidelock. */
 export interface LockProvider {
@@ -20,11 +20,11 @@ export interface LockProvider {
     callback: LockCallback<T>,
   ): Promise<T>;
   /** @internal */
-  [WITH_HOST]<T>(call: (host: LockHost) => Promise<T>): Promise<T>;
+  [WITH_SERVICES]<T>(call: (services: FenceServices) => Promise<T>): Promise<T>;
 }
 
 /** A fence from another version of the package may use this interface, so only add to it. */
-export interface LockHost {
+export interface FenceServices {
   /** The Redlock's default TTL. */
   readonly ttlMs: number;
   /** Starts to supervise the work under a lock. `close` waits for that work, even after the lock is lost. */
@@ -33,7 +33,7 @@ export interface LockHost {
   backOff(backoff: Backoff, attempt: number, signal: AbortSignal | undefined): Promise<void>;
 }
 
-export function createHost({ context, work }: QuorumLocks): LockHost {
+export function createFenceServices({ context, work }: QuorumLocks): FenceServices {
   const { world, ttlMs } = context.settings;
   return {
     ttlMs,
