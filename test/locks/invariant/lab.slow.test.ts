@@ -50,7 +50,7 @@ it.each([
 
 it('a new process only stays out of a server that has lost its record because its first lock waits', async () => {
   const { adapter, planOf } = listLocksUnderDataLoss()[0]!;
-  const scripts = editScripts(['elseif not client.distrusts_new or', 'elseif true or']);
+  const scripts = editScripts(['if not client.distrusts_new or client.is_test', 'if true or client.is_test']);
   const mutant = listLocksUnderDataLoss({ scripts })[0]!.adapter;
   const { bugs } = await new InvariantLab(scripts).run(2550, planOf(2550), mutant);
   expect(bugs.map(({ promise }) => promise)).toContain('exclusion');
