@@ -4,7 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { relative } from 'node:path';
-import type { Plugin } from 'esbuild';
+import { type Plugin, transformSync } from 'esbuild';
 import ts from 'typescript';
 
 /** esbuild's own comment at the start of a module. `hoistImports` adds one in a better place, and Lua's variables name their file. */
@@ -54,6 +54,27 @@ export function unmarkComments(code: string): string {
     .replace(PURE_COLLECTION, '')
     .replace(/(?<=[;}]\n)(?= *\/[/*]!)/g, '\n')
     .replace(/(?<=^ *\/[/*])!/gm, '');
+}
+
+/**
+ * Ends each doc comment in a class with a semicolon, which is an empty member. esbuild would otherwise copy those comments into
+ * an application's bundle, unless it minifies.
+ */
+export function detachMemberComments(code: string): string {
+  const ends: number[] = [];
+  const visit = (node: ts.Node): void => {
+    const comment = ts.isClassElement(node) ? ts.getLeadingCommentRanges(code, node.pos)?.at(-1) : undefined;
+    if (comment?.kind === ts.SyntaxKind.MultiLineCommentTrivia) ends.push(comment.end);
+    node.forEachChild(visit);
+  };
+  visit(parse(code));
+  return [0, ...ends].map((start, index) => code.slice(start, ends[index])).join(';');
+}
+
+/** Returns a CommonJS file without the comments, which its ES module has already. */
+export function dropComments(code: string, moduleName: string): string {
+  const printed = transformSync(code, { legalComments: 'none', charset: 'utf8' }).code;
+  return `// This is ${moduleName} as CommonJS. Read that file instead: it has the comments.\n${printed}`;
 }
 
 /** Moves the imports above `heading` and the file's header comment, which would otherwise be removed along with them. */

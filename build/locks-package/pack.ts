@@ -10,7 +10,7 @@ import { build, type Options } from 'tsup';
 import { restoreClassNames } from '../chunk.ts';
 import { buildDeclarations } from '../declarations.ts';
 import { indentWithTabs } from './indent.ts';
-import { markComments, unmarkComments } from './keep-comments.ts';
+import { detachMemberComments, dropComments, markComments, unmarkComments } from './keep-comments.ts';
 import { createManifest } from './manifest.ts';
 import { createScriptsModule, readableLua } from './readable-lua.ts';
 
@@ -47,7 +47,9 @@ function buildReadable(options: Options): Promise<void> {
     plugins: [
       {
         name: 'readable',
-        renderChunk: (code) => ({ code: indentWithTabs(restoreClassNames(unmarkComments(code))) }),
+        renderChunk: (code) => ({
+          code: indentWithTabs(detachMemberComments(restoreClassNames(unmarkComments(code)))),
+        }),
       },
     ],
     ...options,
@@ -60,6 +62,10 @@ async function buildCode(): Promise<void> {
     format: ['esm', 'cjs'],
     splitting: true,
   });
+  for (const name of [...ENTRIES, 'shared']) {
+    const path = join(dist, `${name}.cjs`);
+    writeFileSync(path, indentWithTabs(dropComments(readFileSync(path, 'utf8'), `${name}.js`)));
+  }
   const scripts = join(stage, 'lock-scripts.js');
   writeFileSync(scripts, createScriptsModule());
   await buildReadable({ entry: { 'lock-scripts': scripts }, format: ['cjs'], splitting: true });

@@ -67,27 +67,36 @@ describe('the package', () => {
     },
   );
 
-  it.each([/\.js$/, /\.cjs$/])(
-    'keeps the comments of its sources, and its Lua as written, in %s',
-    (extension) => {
-      const code = readCode(extension);
-      const comments = [
-        'src/locks/redlock/call/acquisition.ts',
-        'src/locks/node-redlock/operation.ts',
-      ].flatMap((file) => {
+  it('keeps the comments of its sources, and its Lua as written', () => {
+    const code = readCode(/\.js$/);
+    const comments = ['src/locks/redlock/call/acquisition.ts', 'src/locks/node-redlock/operation.ts'].flatMap(
+      (file) => {
         const options = { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.ESNext };
         return (
           ts.transpile(readProjectFile(join(ROOT, file)), options).match(/(?<=^ *)(\/\/|\/?\*+) .+/gm) ?? []
         );
-      });
-      const lua = [...LOCK_SCRIPTS, ...INCLUDED_FILES].flatMap((file) => {
-        const [, header = '', rest = ''] =
-          /^((?:--(?!- @include ).*\n)*)([\s\S]*)/.exec(readProjectFile(file)) ?? [];
-        const fragments = rest.split(/^--- @include .+$/m);
-        return [header, ...fragments.map((text) => text.trim().replace(/[\\`]/g, '\\$&'))];
-      });
-      expect(comments.length).toBeGreaterThan(20);
-      expect([...comments, ...lua].filter((line) => !code.includes(line))).toEqual([]);
+      },
+    );
+    const lua = [...LOCK_SCRIPTS, ...INCLUDED_FILES].flatMap((file) => {
+      const [, header = '', rest = ''] =
+        /^((?:--(?!- @include ).*\n)*)([\s\S]*)/.exec(readProjectFile(file)) ?? [];
+      const fragments = rest.split(/^--- @include .+$/m);
+      return [header, ...fragments.map((text) => text.trim().replace(/[\\`]/g, '\\$&'))];
+    });
+    expect(comments.length).toBeGreaterThan(20);
+    expect([...comments, ...lua].filter((line) => !code.includes(line))).toEqual([]);
+  });
+
+  it.each(['redlock', 'node-redlock', 'shared'])(
+    'points from %s.cjs to the same code with comments',
+    (name) => {
+      const [commonJs, module] = ['cjs', 'js'].map((extension) =>
+        readProjectFile(join(INSTALLED, `dist/${name}.${extension}`)),
+      );
+      const listFunctions = (code = '') => code.match(/(?<=^(?:async )?function )\w+/gm);
+      expect(commonJs).toMatch(new RegExp(`^// This is ${name}.js as CommonJS`));
+      expect(listFunctions(module)?.length).toBeGreaterThan(10);
+      expect(listFunctions(commonJs)).toEqual(listFunctions(module));
     },
   );
 
