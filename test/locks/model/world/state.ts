@@ -245,7 +245,7 @@ export function processKey({
 
 function requestKey(request: Request): string {
   return request.kind === 'script'
-    ? `${request.number} ${request.script.name} ${request.call.id}`
+    ? `${request.number} ${request.script.name} ${request.call.id}${request.isForOldMaster ? ' old' : ''}`
     : JSON.stringify(request);
 }
 
