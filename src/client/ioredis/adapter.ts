@@ -3,6 +3,7 @@
  * including Sentinel and Cluster, iovalkey, and any other object with the same `eval` and `evalsha` methods.
  */
 
+import type { ConnectionWatch } from '../connection-watch.ts';
 import { createEvaluateOnFormerMaster, type Master } from '../former-master.ts';
 import type { Instance, ServerLocation } from '../instance.ts';
 import { subscriptionMethodsOf } from '../subscriber.ts';
@@ -43,7 +44,6 @@ interface IoredisOptions {
   readonly tls?: unknown;
   readonly db?: number;
   readonly keyPrefix?: string;
-  readonly failoverDetector?: boolean;
   readonly Connector?: unknown;
   readonly enableOfflineQueue?: boolean;
   readonly commandTimeout?: number;
@@ -56,8 +56,11 @@ interface SentinelAddress {
   readonly port?: number;
 }
 
-/** @throws TypeError for a client that only supports callbacks */
-export function ioredisInstance(client: EvalClient, name: string): Instance {
+/**
+ * @param original the watch of the application's client, if this is its duplicate
+ * @throws TypeError for a client that only supports callbacks
+ */
+export function ioredisInstance(client: EvalClient, name: string, original?: ConnectionWatch): Instance {
   rejectCallbackClient(client, name, 'locks');
   const address = addressOf(client) ?? name;
   if (!isIoredis(client)) return { name: address, evaluate: createCheckedEvaluate(client) };
@@ -72,11 +75,11 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
     host: () => findHost(watched.nodes?.()[0] ?? watched),
     locate: () => locate(watched),
     ...(Object(watched.options?.Connector).isTidelockEngine === true && { isEngine: true }),
-    ...(client.isCluster === true ? clusterMethodsOf(client) : singleServerMethodsOf(client, address)),
+    ...(client.isCluster === true ? clusterMethodsOf(client) : singleServerMethodsOf(client)),
     ...(sentinelGroupOf(watched) !== undefined && {
-      sentinel: watched.options?.failoverDetector ? 'follows' : 'stays',
+      hasSentinels: true,
       evaluateOnFormerMaster: createEvaluateOnFormerMaster(
-        watchOf(client),
+        original ?? watchOf(client),
         ioredisTransport(client),
         async () => findMaster(watched),
       ),

@@ -14,7 +14,7 @@ import {
 } from './internals.ts';
 import { identityOf } from './wrapper.ts';
 
-interface ReconnectingClient {
+export interface ReconnectingClient {
   readonly status?: string;
   connect(): Promise<unknown>;
 }

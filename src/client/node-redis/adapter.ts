@@ -101,7 +101,7 @@ export function nodeRedisInstance(client: NodeRedisClient, name: string): Instan
   };
 }
 
-function isUnwrappedClient(client: NodeRedisClient): boolean {
+export function isUnwrappedClient(client: NodeRedisClient): boolean {
   return (
     !hidesItsClient(client) &&
     !isWrapped(client, 'EVALSHA') &&
@@ -209,7 +209,7 @@ function sentinelInstance(sentinel: NodeRedisClient, name: string, unwritten: Un
   );
   return {
     name,
-    sentinel: 'follows',
+    hasSentinels: true,
     host: () => (sentinel as SentinelClient).getMasterNode?.()?.host,
     evaluate,
     evaluateOnFormerMaster,

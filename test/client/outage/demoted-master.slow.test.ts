@@ -7,8 +7,8 @@ import { Redis as Redis5 } from 'ioredis5';
 import { Redis as Valkey } from 'iovalkey';
 import { createClient, createClientPool } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { connectionWatchOf } from '../../../src/client/connection-watch.ts';
-import { masterConnectionOf } from '../../../src/client/ioredis/master-connection.ts';
+import { toInstances } from '../../../src/client/lock/to-instance.ts';
+import { loadScripts } from '../../../src/locks/redlock/script/scripts.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';
@@ -123,11 +123,11 @@ describe.skipIf(!oracleAvailable).each([{}, { permits: 1 }])(
     };
 
     it.each([
-      ['ioredis', connectIoredis(Redis), false],
-      ['iovalkey', connectIoredis(Valkey), false],
-      ['node-redis', connectNodeRedis(createClient), true],
-      ['a node-redis pool', connectNodeRedis(createClientPool), true],
-    ])('subscribes on the new master, with %s', async (_, connect, mustBeDisconnected) => {
+      ['ioredis', connectIoredis(Redis)],
+      ['iovalkey', connectIoredis(Valkey)],
+      ['node-redis', connectNodeRedis(createClient)],
+      ['a node-redis pool', connectNodeRedis(createClientPool)],
+    ])('subscribes on the new master, with %s', async (_, connect) => {
       const [old, next] = (await startServers(2)) as [RedisProcess, RedisProcess];
       const endpoint = await TcpProxy.startForPort(old.port);
       onTestFinished(async () => void (await Promise.all([endpoint.close(), old.stop(), next.stop()])));
@@ -139,7 +139,6 @@ describe.skipIf(!oracleAvailable).each([{}, { permits: 1 }])(
       await expect.poll(() => oldAdmin.pubsub('CHANNELS')).toHaveLength(1);
       endpoint.target = next.port;
       await oldAdmin.replicaof('127.0.0.1', next.port);
-      if (mustBeDisconnected) await oldAdmin.client('KILL', 'TYPE', 'NORMAL');
       await expect.poll(() => nextAdmin.pubsub('CHANNELS'), { timeout: 15_000 }).toHaveLength(1);
       await held.release();
       expect(await waiting).toBe('served');
@@ -150,15 +149,16 @@ describe.skipIf(!oracleAvailable).each([{}, { permits: 1 }])(
 
 it("the connection doesn't retain locks that were never closed, such as one Redlock for each request", async () => {
   const client = new Redis({ lazyConnect: true });
-  const master = masterConnectionOf(connectionWatchOf(client));
-  const users = Array.from({ length: 100 }, () => {
-    const user = {};
-    master.addUser(user);
-    return new WeakRef(user);
-  });
+  client.sendCommand = async () => 'OK';
+  const use = async () => {
+    const view = new Proxy(client, {});
+    await toInstances([view])[0]?.evaluate(loadScripts().unlock, ['key'], [], new AbortController().signal);
+    return new WeakRef(view);
+  };
+  const users = await Promise.all(Array.from({ length: 100 }, use));
   await new Promise(setImmediate);
   setFlagsFromString('--expose-gc');
   runInNewContext('gc')();
   expect(users.filter((user) => user.deref() !== undefined).length).toBeLessThan(10);
-  expect(master.current).toBeUndefined();
+  expect(client.status).toBe('wait');
 });

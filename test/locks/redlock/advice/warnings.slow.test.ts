@@ -1,15 +1,13 @@
 /** Follows the fix in each warning about safety to the letter, and then causes the fault that it warns of. An empty restart needs no fix. */
-import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, vi } from 'vitest';
-import { captureOutput } from '../../../support/cli/command-line.ts';
 import { freePort } from '../../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import type { RedisProcess } from '../../../support/redis/redis-process.ts';
 import { askSentinel, MASTER_NAME } from '../../../support/redis/redis-sentinel.ts';
 import { until } from '../../../support/until.ts';
-import { APIS, expectOneHolder, itInScene, LOCAL, parseOptions, type Scene } from './scene.ts';
+import { APIS, expectOneHolder, itInScene, LOCAL, type Scene } from './scene.ts';
 
 const TTL_MS = 10_000;
 /** Spares a holder on a server that has just started its first wait. */
@@ -87,15 +85,13 @@ describe.runIf(oracleAvailable)('the fix in a warning (needs redis-server)', () 
       },
     );
 
-  itInScene('TIDELOCK_FAILOVER_DETECTOR leaves one holder after SENTINEL FAILOVER', async (scene) => {
+  itInScene('clients without failoverDetector leave one holder after SENTINEL FAILOVER', async (scene) => {
     const master = await scene.startServer();
     await scene.startReplicas(1, master.port);
     const sentinel = await scene.startSentinel(master.port, 1);
-    const connect = (options: object) =>
-      scene.connectThroughSentinel(sentinel, { failoverDetector: false, ...options });
-    await scene.createLocks([connect({})]).using('other', () => {});
-    const options = parseOptions(findFix('TIDELOCK_FAILOVER_DETECTOR', MASTER_NAME));
-    const clients = [connect(options), connect(options)] as const;
+    const connect = () => scene.connectThroughSentinel(sentinel, { failoverDetector: false });
+    await scene.createLocks([connect()]).using('other', () => {});
+    const clients = [connect(), connect()] as const;
     const holder = await scene.createLocks([clients[0]]).acquire('job', { renew: true });
     await clients[1].ping();
     const granted = expectOneHolder(holder, scene.createLocks([clients[1]]));
@@ -107,23 +103,6 @@ describe.runIf(oracleAvailable)('the fix in a warning (needs redis-server)', () 
     await holder.release();
     await granted;
   });
-
-  for (const ioredis of ['ioredis5', 'ioredis-6.0', 'ioredis'])
-    itInScene(`TIDELOCK_FAILOVER_DETECTOR lets a script exit, with ${ioredis}`, async (scene) => {
-      const sentinel = await scene.startSentinel((await scene.startServer()).port, 0);
-      const staying = scene.connectThroughSentinel(sentinel, { failoverDetector: false });
-      await scene.createLocks([staying], { quarantineNewServers: false }).using('job', () => {});
-      const fix = findFix('TIDELOCK_FAILOVER_DETECTOR', MASTER_NAME);
-      const options = {
-        name: MASTER_NAME,
-        sentinels: [{ host: LOCAL, port: sentinel }],
-        ...parseOptions(fix),
-      };
-      const source = `const redis = new (require('${ioredis}'))(${JSON.stringify(options)});
-        redis.ping().then(() => setTimeout(() => redis.${/close that client with (\w+\(\))/.exec(fix)?.[1]}, 200));`;
-      const child = spawn(process.execPath, ['-e', source], { timeout: 60_000 });
-      expect(await captureOutput(child).waitForExit()).toMatchObject({ code: 0 });
-    });
 
   for (const [name, api] of Object.entries(APIS)) {
     for (const [deployment, deploy] of Object.entries(DEPLOYMENTS))

@@ -357,7 +357,7 @@ describe.runIf(oracleAvailable)('on redis-server', () => {
     await client.replicaof('127.0.0.1', oracle.port);
     // The address now leads to the new master, and the locks have opened a connection of their own to it.
     client.options.port = oracle.port;
-    const locksInstance = toInstance(client, 'locks');
+    const locksInstance = toInstance(client, 'locks', { holdsLocks: true });
     onTestFinished(() => locksInstance.withdrawRequests?.(new Error('closed'), new ManualWorld()));
     locksInstance.leaveReplica?.(0);
     await expect.poll(() => locksInstance.info?.()).toContain('role:master');

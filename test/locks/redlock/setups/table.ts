@@ -75,7 +75,6 @@ export const COLUMNS = { api: APIS, deployment: DEPLOYMENTS, option: OPTIONS, ev
 /** Matches the setups that have one of the listed values in each listed column. */
 export type Pattern = { readonly [Column in keyof Setup]?: readonly Setup[Column][] };
 
-const NODE_REDIS = ['node-redis 4.7', 'node-redis 6'] as const;
 const PROXIES = ['twemproxy', 'sharded twemproxy'] as const;
 const DATA_LOSS = ['restart', 'empty restart', 'slow start', 'failover', 'planned failover'] as const;
 const EVICTIONS = ['eviction', 'full eviction'] as const;
@@ -149,11 +148,6 @@ export const UNPROTECTED: readonly Pattern[] = [
 export const STRANDED: readonly Pattern[] = [
   { event: ['failover'], api: ['node-redis 4.7'], deployment: ['Cluster'] },
   { event: ['planned failover'], deployment: PROXIES },
-  {
-    event: ['planned failover'],
-    api: [...NODE_REDIS, 'GLIDE'],
-    deployment: allBut('deployment', 'Sentinel', 'Cluster'),
-  },
 ];
 
 /** The combinations in which only a process that used the server before the event is safe, because the server has no identity. */
