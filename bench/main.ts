@@ -33,6 +33,7 @@ const BENCHMARKS = [
   'lock/restart',
   'lock/fence',
   'lock/failover',
+  'lock/failover/wallets',
 ];
 const selectedNames = process.argv.slice(2);
 const unknownNames = selectedNames.filter((name) => name !== 'page' && !BENCHMARKS.includes(name));

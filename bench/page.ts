@@ -47,7 +47,7 @@ const TABLES: Readonly<Record<string, Table>> = {
   minority: { command: ['lock/minority.ts'] },
   restart: { command: ['lock/restart.ts'] },
   fence: { command: ['lock/fence.ts'] },
-  failover: { command: ['lock/failover.ts'] },
+  failover: { command: ['lock/failover/wallets.ts'] },
   suite: { command: ['test-suite.ts'] },
   scripts: {
     command: ['everyday.ts', '--only', 'one line|bucket|BullMQ|JSON|struct'],

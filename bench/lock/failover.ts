@@ -1,165 +1,132 @@
 /**
- * A wallet service on PostgreSQL, while its Redis fails over. A request locks a wallet, reads its balance, makes a slow call, and
- * writes the balance plus one. Requests arrive at random, whether or not earlier ones have finished. It takes four minutes.
+ * Counts the lock calls that fail or overlap in a failover, for each client, deployment and fault, beside 0.17 and redis-semaphore.
+ * Each cell has its own servers and two application processes. This process keeps the record of who was inside each lock.
+ *
+ *   npm run ts -- bench/lock/failover.ts [--cells PATTERN] [--services PATTERN] [--parallel 3] [--errors]
+ *
+ * The thirteen cells take about twelve minutes. GLIDE needs `source .ci/environment`.
  */
+import { type ChildProcess, fork } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Redis } from 'ioredis';
+import { parseArgs } from 'node:util';
 import pg from 'pg';
-import { Mutex } from 'redis-semaphore';
 import { COMMON_SQL } from '../../src/locks/redlock/fence/transaction/dialect.ts';
-import { pgFence, Redlock, type RedlockOptions } from '../../src/redlock.ts';
 import { startPostgres } from '../../test/support/race/postgres.ts';
-import { MASTER_NAME } from '../../test/support/redis/redis-sentinel.ts';
 import { printGrid } from '../part/table.ts';
-import './setup.ts';
-import {
-  crashMaster,
-  type Deployment,
-  forceFailover,
-  runRollingUpdate,
-  startDeployment,
-} from './sentinel-maintenance.ts';
+import { HASH_TAG, type Plan, type Report, type Topology } from './failover/protocol.ts';
+import { DEPLOYERS, FAULTS, type Fault } from './failover/topology.ts';
 
-const REPLICAS = 3;
-const WALLETS = 12;
-const REQUEST_INTERVAL_MS = 500;
-const REQUEST = { workMs: 100, waitMs: 2_000 };
-/** Jobs keep one more wallet contended, so that some lock is held in every failover. They don't count as requests. */
-const JOB = { workMs: 5_000, waitMs: 10_000 };
-const WARM_UP_MS = 5_000;
-/** Longer than the grace period after a failover. */
-const AFTERMATH_MS = 30_000;
+const PROCESSES = 2;
+const WARM_UP_MS = 3_000;
+/** Longer than an outage and its grace period. */
+const AFTERMATH_MS = 40_000;
+/** A call that is still waiting this long after the last request counts as failed. */
+const DRAIN_MS = 45_000;
+const HEAD = ['', 'Calls', 'Failed', 'Overlaps', 'Damaged writes', 'Longest success'];
 
-type Deposit = (wallet: string, timing: typeof REQUEST) => Promise<unknown>;
-type Service = (clients: Redis[]) => { readonly deposit: Deposit; close?(): Promise<void> };
-
-const postgres = await startPostgres();
-const pool = new pg.Pool({ host: postgres.host, user: 'postgres' });
-await pool.query(
-  `${COMMON_SQL.createTable('tidelock_fences')}; CREATE TABLE wallets (id TEXT PRIMARY KEY, balance INT)`,
-);
-
-/** Reads and works, and returns the function that writes. */
-async function prepareDeposit(wallet: string, workMs: number) {
-  const { rows } = await pool.query('SELECT balance FROM wallets WHERE id = $1', [wallet]);
-  await sleep(workMs);
-  return (db: Pick<pg.Pool, 'query'>) =>
-    db.query('INSERT INTO wallets VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET balance = $2', [
-      wallet,
-      (rows[0]?.balance ?? 0) + 1,
-    ]);
-}
-
-const fenced =
-  (options: RedlockOptions): Service =>
-  (clients) => {
-    const locks = new Redlock(clients, options);
-    const fence = pgFence(pool);
-    return {
-      deposit: (wallet, { workMs, waitMs }) =>
-        fence.using(locks, wallet, { waitMs, retries: 3 }, async (entry) =>
-          entry.transaction(await prepareDeposit(wallet, workMs)),
-        ),
-      close: () => locks.close(),
-    };
-  };
-
-const unfenced: Service = (clients) => ({
-  async deposit(wallet, { workMs, waitMs }) {
-    const mutex = new Mutex(clients[0]!, wallet, {
-      acquireTimeout: waitMs,
-      retryInterval: 50,
-      onLockLost() {},
-    });
-    await mutex.acquire();
-    await (await prepareDeposit(wallet, workMs))(pool);
-    await mutex.release().catch(() => {});
+const { values } = parseArgs({
+  options: {
+    cells: { type: 'string', default: '' },
+    services: { type: 'string', default: '' },
+    parallel: { type: 'string', default: '3' },
+    errors: { type: 'boolean', default: false },
   },
 });
 
-const SETUPS: readonly { readonly title: string; readonly service: Service; readonly isQuorum?: boolean }[] =
-  [
-    { title: 'the defaults and the fence', service: fenced({}) },
-    {
-      title: "`restart: 'nothing'` and the fence",
-      service: fenced({ restart: 'nothing', ttlMs: 2_000, prefix: 'cheap:' }),
-    },
-    { title: 'three servers and the fence', service: fenced({}), isQuorum: true },
-    { title: 'redis-semaphore, without a fence', service: unfenced },
-  ];
+const postgres = await startPostgres();
+const pool = new pg.Pool({ host: postgres.host, user: 'postgres', max: 1 });
 
-function connect({ quorum, sentinelPorts }: Deployment, isQuorum = false): Redis[] {
-  const host = '127.0.0.1';
-  const sentinels = sentinelPorts.map((port) => ({ host, port }));
-  const clients = isQuorum
-    ? quorum.map(({ port }) => new Redis(port, host))
-    : [new Redis({ name: MASTER_NAME, sentinels, failoverDetector: true })];
-  return clients.map((client) => client.on('error', () => {}));
+function waitForMessage(child: ChildProcess, expected: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    child.on('message', (message) => message === expected && resolve());
+    child.on('exit', (code) => reject(new Error(`an application process exited with code ${code}`)));
+  });
 }
 
-/** Serves requests until the signal aborts. A write is damaged if the balances don't match the calls that succeeded. */
-async function serve(
-  { title, service, isQuorum }: (typeof SETUPS)[number],
-  deployment: Deployment,
-  signal: AbortSignal,
-) {
-  const totals = { requests: 0, failed: 0, writes: 0 };
-  const countsFromMs = performance.now() + WARM_UP_MS;
-  async function runReplica(): Promise<void> {
-    const clients = connect(deployment, isQuorum);
-    const { deposit, close } = service(clients);
-    async function call(wallet: number, timing: typeof REQUEST): Promise<void> {
-      const isCounted = timing === REQUEST && performance.now() >= countsFromMs;
-      const [{ status }] = await Promise.allSettled([deposit(`${title}/${wallet}`, timing)]);
-      if (isCounted) totals.requests++;
-      if (status === 'fulfilled') totals.writes++;
-      else if (isCounted) totals.failed++;
-    }
-    async function runJobs(): Promise<void> {
-      while (!signal.aborted) await call(WALLETS, JOB).then(() => sleep(REQUEST_INTERVAL_MS));
-    }
-    const calls = [runJobs()];
-    while (!signal.aborted) {
-      calls.push(call(Math.floor(Math.random() * WALLETS), REQUEST));
-      await sleep(-Math.log(1 - Math.random()) * REQUEST_INTERVAL_MS);
-    }
-    await Promise.all(calls);
-    await close?.();
-    for (const client of clients) client.disconnect();
+async function runCell(cell: string, topology: Topology, fault: Fault): Promise<readonly Report[]> {
+  const { ports, faults, stop } = await DEPLOYERS[topology]();
+  const plan: Plan = { cell, topology, ports, postgresHost: postgres.host, pattern: values.services };
+  const children = Array.from({ length: PROCESSES }, () =>
+    fork(new URL('failover/application.ts', import.meta.url), [JSON.stringify(plan)], {
+      env: { ...process.env, NODE_NO_WARNINGS: '1' },
+    }),
+  );
+  const reports: Report[] = [];
+  for (const child of children)
+    child.on('message', (message) => typeof message === 'object' && reports.push(message as Report));
+  try {
+    await Promise.all(children.map((child) => waitForMessage(child, 'ready')));
+    for (const child of children) child.send('start');
+    const done = Promise.all(children.map((child) => waitForMessage(child, 'done')));
+    const play = async () => {
+      await sleep(WARM_UP_MS);
+      await faults[fault]?.();
+      await sleep(AFTERMATH_MS);
+      for (const child of children) child.send('stop', () => {});
+      await sleep(DRAIN_MS);
+    };
+    await Promise.race([done, play()]);
+    return reports;
+  } finally {
+    for (const child of children) child.kill('SIGKILL');
+    await stop();
   }
-  await Promise.all(Array.from({ length: REPLICAS }, runReplica));
-  const { rows } = await pool.query('SELECT sum(balance) FROM wallets WHERE starts_with(id, $1)', [title]);
-  return { ...totals, damaged: Math.abs(totals.writes - Number(rows[0].sum)) };
 }
 
-async function measure(operation: (deployment: Deployment) => Promise<void>) {
-  await pool.query('TRUNCATE wallets, tidelock_fences');
-  const deployment = await startDeployment();
-  const stopping = new AbortController();
-  const results = Promise.all(SETUPS.map((setup) => serve(setup, deployment, stopping.signal)));
-  await sleep(WARM_UP_MS);
-  await operation(deployment);
-  await sleep(AFTERMATH_MS);
-  stopping.abort();
-  return results.finally(deployment.stop);
+function countOverlaps(reports: readonly Report[]): number {
+  const stays = reports.filter((report) => report.kind === 'stay');
+  return stays.filter((one) =>
+    stays.some(
+      (other) => other.wallet === one.wallet && other.fromMs < one.fromMs && one.fromMs < other.untilMs,
+    ),
+  ).length;
 }
+
+/** A write is damaged if the balances don't add up to the number of writes. */
+async function summarise(cell: string, service: string, reports: readonly Report[]): Promise<string[]> {
+  const count = (kind: Report['kind']) => reports.filter((report) => report.kind === kind).length;
+  const { rows } = await pool.query('SELECT sum(balance) FROM wallets WHERE starts_with(id, $1)', [
+    `${HASH_TAG}${cell}/${service}/`,
+  ]);
+  const longestMs = Math.max(0, ...reports.map((report) => (report.kind === 'success' ? report.tookMs : 0)));
+  const damaged = Math.abs(count('write') - Number(rows[0].sum));
+  const counts = [count('call'), count('call') - count('success'), countOverlaps(reports), damaged];
+  return [service, ...counts.map(String), `${(longestMs / 1_000).toFixed(1)} s`];
+}
+
+async function measure([topology, fault]: readonly [Topology, Fault]): Promise<void> {
+  const cell = `${topology}, ${fault}`;
+  const byService = [...Map.groupBy(await runCell(cell, topology, fault), ({ service }) => service)];
+  const rows = await Promise.all(byService.map(([service, reports]) => summarise(cell, service, reports)));
+  printGrid(cell, [HEAD, ...rows]);
+  for (const [service, reports] of values.errors ? byService : []) {
+    const failure = reports.find((report) => report.kind === 'failure');
+    if (failure !== undefined) console.log(`  ${service}: ${failure.message.slice(0, 300)}`);
+  }
+}
+
+const cells = (Object.keys(DEPLOYERS) as Topology[])
+  .flatMap((topology) => FAULTS.map((fault) => [topology, fault] as const))
+  .filter(([topology, fault]) => fault !== 'SENTINEL FAILOVER' || topology === 'Sentinel')
+  .filter((cell) => cell.join(', ').match(values.cells));
 
 try {
-  const runs = [await measure(runRollingUpdate), await measure(forceFailover), await measure(crashMaster)];
-  printGrid('failed requests, and damaged writes', [
-    ['', 'Rolling update', 'Forced failover', 'Crash', 'Damaged writes'],
-    ...SETUPS.map(({ title }, at) => {
-      const own = runs.map((run) => run[at]!);
-      const sum = (field: 'damaged' | 'writes') =>
-        own.reduce((total, run) => total + run[field], 0).toLocaleString('en');
-      const failures = own.map(
-        ({ failed, requests }) => `${Number(((100 * failed) / requests).toPrecision(2))}%`,
-      );
-      return [title, ...failures, `${sum('damaged')} of ${sum('writes')}`];
-    }),
-  ]);
+  await pool.query(
+    `${COMMON_SQL.createTable('tidelock_fences')}; CREATE TABLE wallets (id TEXT PRIMARY KEY, balance INT)`,
+  );
+  const work = async (queue: Iterable<(typeof cells)[number]>) => {
+    for (const cell of queue)
+      await measure(cell).catch((error: unknown) => {
+        console.error(`\n${cell.join(', ')}: ${error}`);
+        process.exitCode = 1;
+      });
+  };
+  const light = cells.filter(([topology]) => topology !== 'cluster').values();
+  await Promise.all(Array.from({ length: Number(values.parallel) }, () => work(light)));
+  // Checking all hash slots keeps two cores busy, so these cells run alone.
+  await work(cells.filter(([topology]) => topology === 'cluster'));
 } finally {
   await pool.end();
   await postgres.stop();
 }
-process.exit(0);
+process.exit();
