@@ -13,8 +13,6 @@ import { MASTER_NAME } from '../../../test/support/redis/redis-sentinel.ts';
 import { isInstalled, loadGlide } from '../../../test/support/runtimes.ts';
 import { HASH_TAG, HOST, type Plan, type Report } from './protocol.ts';
 
-/** The options of the row "fenced, without the pause": those of its Redlock, and those of each call. */
-const WITHOUT_PAUSE = { locks: { restart: 'nothing', ttlMs: 2_000 }, call: { retries: 3 } } as const;
 const WALLETS = 3;
 const WORK_MS = 50;
 const MEAN_INTERVAL_MS = 1_000;
@@ -64,9 +62,11 @@ const CALLS: Record<string, (client: LockClient, prefix: string) => Deposit> = {
   'default options': (client, prefix) => withDefaults(new Redlock([client], { prefix })),
   '0.17': (client, prefix) => withDefaults(new released.Redlock([client], { prefix })),
   'fenced, without the pause': (client, prefix) => {
-    const [locks, fence] = [new Redlock([client], { prefix, ...WITHOUT_PAUSE.locks }), pgFence(pool)];
+    const [locks, fence] = [new Redlock([client], { prefix }), pgFence(pool)];
     return (wallet, work) =>
-      fence.using(locks, wallet, WITHOUT_PAUSE.call, (entry) => work((write) => entry.transaction(write)));
+      fence.using(locks, wallet, { skipGracePeriod: true }, (entry) =>
+        work((write) => entry.transaction(write)),
+      );
   },
   'redis-semaphore': (client) => async (wallet, work) => {
     const mutex = new Mutex(client as Redis, wallet, { onLockLost: ignore });
