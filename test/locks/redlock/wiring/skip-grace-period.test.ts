@@ -4,6 +4,7 @@ import { type LockOptions, Redlock, type RedlockOptions, transactionFence } from
 import { createCachingEngine } from '../../../support/compile-cache.ts';
 import { createTrueClock } from '../../../support/redlock/quorum.ts';
 import { SEED } from '../../../support/seed.ts';
+import { expectWarning } from '../../../support/warnings.ts';
 import { openSqlite } from '../fence/transaction/sqlite.ts';
 
 const SKIP = { skipGracePeriod: true };
@@ -39,6 +40,7 @@ it.each<readonly [string, LockOptions, number]>([
 });
 
 it('works in every form of a call, and with quarantineNewServers', async () => {
+  expectWarning('TIDELOCK_NEW_SERVER');
   const { clock, engines, locks } = await createService({ quarantineNewServers: true });
   await engines[0]!.restart({ memory: 'lost' });
   const calls = [
