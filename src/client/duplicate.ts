@@ -43,7 +43,9 @@ const CLIENT_INFO = ['CLIENT', 'INFO'];
 const PROBED_COMMANDS = [CLIENT_INFO];
 const NEVER_ABORTED = new AbortController().signal;
 /** Matches a client of CLIENT LIST whose commands are queued behind one that blocks. A worker's own connection has none queued. */
-const STUCK_CLIENT_PATTERN = / qbuf=[1-9].* cmd=(?:b[lrz]|xread|wait)/;
+const STUCK_CLIENT_PATTERN = / flags=\w*b.* qbuf=[1-9]/;
+/** A list without these fields proves nothing. */
+const CLIENT_FIELDS_PATTERN = / flags=.* qbuf=\d/;
 /** Returns 1 if the server has one database, or if the selected one is the only one that contains the key. */
 const CONFIRM_DATABASE_LUA = `local others = -redis.call('EXISTS', KEYS[1])
 if redis.pcall('SELECT', 1).err then return 1 elseif others == 0 then return 0 end
@@ -78,10 +80,12 @@ export async function isWorthMoving(
   const isOtherServer = knownIds.length > 0 && !knownIds.some((id) => info.includes(id));
   if (isOtherServer || /^blocked_clients:0\b/m.test(info)) return true;
   // The connection may be waiting in the application's BLPOP. A release must not overtake the writes that are queued there.
-  return (
-    duplicate.send !== undefined &&
-    !STUCK_CLIENT_PATTERN.test(String(await duplicate.send(['CLIENT', 'LIST'])))
-  );
+  if (duplicate.send === undefined) return false;
+  // Redis 8.8 and Valkey 9 parse a whole pipeline at once, so only a later request shows in `qbuf`. It gets a round trip to arrive.
+  runSource(current, 'return 0', [key]).catch(() => {});
+  await runSource(instance, 'return 0', [key]);
+  const clients = String(await duplicate.send(['CLIENT', 'LIST']));
+  return CLIENT_FIELDS_PATTERN.test(clients) && !STUCK_CLIENT_PATTERN.test(clients);
 }
 
 /** Returns the database of a client that doesn't reveal it, or undefined if its connection can't be asked. */

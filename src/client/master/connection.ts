@@ -37,6 +37,8 @@ interface Move extends Duplicate {
   readonly instance: Instance;
   readonly reason: Reason;
   readonly closing: AbortController;
+  /** Stored here, because a watch only holds its listeners weakly. */
+  readonly onEnd: () => void;
 }
 
 /** All Redlock objects on a client share one, so they open one duplicate between them. */
@@ -137,7 +139,8 @@ export class MasterConnection {
       const duplicate = await follower.duplicator.open({ reason, signal, database: this.current?.database });
       if (duplicate === undefined || !isNeeded()) return;
       this.#watchOriginal(duplicate);
-      const move = { ...duplicate, instance: duplicate.adapt(), reason, closing };
+      const onEnd = () => this.current?.closing === closing && this.#return();
+      const move = { ...duplicate, instance: duplicate.adapt(), reason, closing, onEnd };
       const { own } = follower;
       const knownIds = [...(own.lastSeenRestartRecords?.values() ?? [])].map(({ id }) => id);
       const current = this.current?.instance ?? own;
@@ -173,6 +176,8 @@ export class MasterConnection {
     this.current = next;
     this.#abortAttempts();
     next?.watch.reconnectListeners.add(this.#onDuplicateReconnect);
+    // The client's READONLY then causes the next attempt. After other moves, it may be on a replaced master that still grants locks.
+    if (next?.reason === 'replica') next.watch.endListeners.add(next.onEnd);
     this.reportMove();
     previous?.instance.dropSubscriptions?.();
     previous?.closing.abort();

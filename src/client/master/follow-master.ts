@@ -48,6 +48,8 @@ export function followMaster(
     ...methods,
     evaluate: (script, keys, args, signal) => {
       follower.onRequest(keys[0]);
+      // Another Redlock's attempt may have caused the move, and has only checked its own wrapper.
+      if (master.current !== undefined) void follower.mayMove(follower.lastKey);
       return master.requests.track(follower.current().evaluate(script, keys, args, signal), keys[0]);
     },
     leaveReplica: (nowMs) => {
@@ -62,9 +64,10 @@ export function followMaster(
     },
     suspectConnection: () => follower.isUser && master.onLateReply(follower),
     close: async () => void (await Promise.all([own.close?.(), follower.redirected?.instance.close?.()])),
-    withdrawRequests: (reason, clock) => {
+    withdrawRequests: async (reason, clock) => {
       follower.close();
-      return own.withdrawRequests?.(reason, clock);
+      const instances = [own, follower.redirected?.instance];
+      await Promise.all(instances.map((each) => each?.withdrawRequests?.(reason, clock)));
     },
   };
 }

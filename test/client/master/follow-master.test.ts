@@ -11,35 +11,46 @@ const SCRIPT = { name: 'lock', source: '', sha1: '' };
 const { signal } = new AbortController();
 const info = (id: string, more = 'role:master\r\nblocked_clients:0') => `run_id:${id}\r\n${more}\r\n`;
 const BLOCKED = 'role:master\r\nblocked_clients:1';
+const listClient = (qbuf: number, command = 'blpop') => `id=1 flags=b db=0 qbuf=${qbuf} cmd=${command}`;
 
 interface Scene {
   /** The duplicate's reply to INFO. Without one, it is silent too. */
   readonly reply?: string;
-  readonly clientList?: string;
+  /** A function receives the number of requests on the client's own connection. */
+  readonly clientList?: string | ((requestCount: number) => string);
   readonly isCluster?: boolean;
   readonly redlockCount?: number;
+  readonly isWrapped?: boolean;
 }
 
-function setUp({ reply, clientList = '', isCluster = false, redlockCount = 1 }: Scene) {
+function setUp({ reply, clientList = '', isCluster = false, redlockCount = 1, isWrapped = false }: Scene) {
   const [world, watch, original] = [new ManualWorld(), new ConnectionWatch(), new EventEmitter()];
   const requests: PromiseWithResolvers<unknown>[] = [];
   const attempts: Attempt[] = [];
   const isClosed = vi.fn(() => false);
   const own: Instance = {
     ...{ name: 'own', isCluster, isClosed },
-    evaluate: () => requests[requests.push(Promise.withResolvers()) - 1]?.promise,
+    evaluate: ({ source }, keys, args) =>
+      source === 'return {ARGV[1], KEYS}'
+        ? [args[0], keys]
+        : requests[requests.push(Promise.withResolvers()) - 1]?.promise,
     lastSeenRestartRecords: new Map([['record', { id: 'old', since: '', nodeTerm: '' }]]),
   };
   const duplicate: Instance = {
     name: 'duplicate',
+    locate: () => ({ address: 'new:6379', isTls: false, database: 0, keyPrefix: undefined }),
+    withdrawRequests: vi.fn(),
     evaluate: async (script) => (script === SCRIPT ? 'from the duplicate' : (reply ?? new Promise(() => {}))),
   };
+  const duplicateWatch = new ConnectionWatch();
+  const listClients = async () => (typeof clientList === 'string' ? clientList : clientList(requests.length));
   const open = async (attempt: Attempt) => {
     attempts.push(attempt);
-    return { original, watch: new ConnectionWatch(), adapt: () => duplicate, send: async () => clientList };
+    return { original, watch: duplicateWatch, adapt: () => duplicate, send: listClients };
   };
+  const onAnnouncement = vi.fn<(listener: () => void) => void>();
   const instances = Array.from({ length: redlockCount }, () =>
-    followMaster(own, watch, { isWrapped: false, open }, world),
+    followMaster(own, watch, { isWrapped, open, onAnnouncement }, world),
   );
   const onReconnect = vi.fn();
   watch.reconnectListeners.add(onReconnect);
@@ -57,14 +68,20 @@ function setUp({ reply, clientList = '', isCluster = false, redlockCount = 1 }: 
       await new Promise(setImmediate);
     }
   };
-  return { world, original, requests, attempts, isClosed, instances, onReconnect, send, pass };
+  const announce = () => onAnnouncement.mock.calls[0]?.[0]();
+  return {
+    ...{ world, original, requests, attempts, isClosed, instances, onReconnect },
+    ...{ duplicate, duplicateWatch, send, pass, announce },
+  };
 }
 
 it.each<[string, boolean, Scene]>([
-  ['another master answers', true, { reply: info('new', BLOCKED), clientList: 'id=1 qbuf=9 cmd=blpop' }],
+  ['another master answers', true, { reply: info('new', BLOCKED), clientList: listClient(9) }],
   ['the same master answers', true, { reply: info('old') }],
-  ['a worker waits in BLPOP', true, { reply: info('old', BLOCKED), clientList: 'id=1 qbuf=0 cmd=blpop' }],
-  ['it may be stuck in BLPOP', false, { reply: info('old', BLOCKED), clientList: 'id=1 qbuf=9 cmd=blpop' }],
+  ['a worker waits in BLPOP', true, { reply: info('old', BLOCKED), clientList: listClient(0) }],
+  ['it may be stuck in BLPOP', false, { reply: info('old', BLOCKED), clientList: listClient(9) }],
+  ["a module's command blocks", false, { reply: info('old', BLOCKED), clientList: listClient(9, 'ai.run') }],
+  ['CLIENT LIST has another format', false, { reply: info('old', BLOCKED), clientList: 'id=1 addr=a:1' }],
   ['a replica answers', false, { reply: info('new', 'role:slave') }],
   ["the server can't be identified", false, { reply: '' }],
   ['the server is blocked', false, {}],
@@ -151,3 +168,45 @@ it.each(['reconnects', 'is closed without an event'])(
     expect(onReconnect).toHaveBeenCalledTimes(event === 'reconnects' ? 2 : 1);
   },
 );
+
+// Redis 8.8 and Valkey 9 parse a whole pipeline at once, so only later requests remain in the query buffer.
+it('the locks stay on a connection whose requests arrived together with its BLPOP', async () => {
+  const { send, pass, onReconnect } = setUp({
+    reply: info('old', BLOCKED),
+    clientList: (requestCount) => listClient(requestCount - 1),
+  });
+  void send();
+  await pass(3_000);
+  expect(onReconnect).not.toHaveBeenCalled();
+});
+
+it('every Redlock on a wrapped client follows an announcement', async () => {
+  const { instances, pass, announce } = setUp({ redlockCount: 2, isWrapped: true });
+  const sendAll = () => instances.map((instance) => instance.evaluate(SCRIPT, ['record'], [], signal));
+  announce();
+  await pass(250);
+  void Promise.allSettled(sendAll());
+  await pass(250);
+  expect(await Promise.race([Promise.all(sendAll()), pass(250)])).toEqual(
+    Array(2).fill('from the duplicate'),
+  );
+});
+
+it('after READONLY, a duplicate that gives up reconnecting is replaced, also without INFO', async () => {
+  const { instances, pass, attempts, duplicateWatch } = setUp({ reply: '' });
+  for (let count = 0; count < 2; count++) {
+    instances[0]?.leaveReplica?.(0);
+    await pass(250);
+    duplicateWatch.endListeners.callAll();
+  }
+  expect(attempts.map((attempt) => attempt.signal.aborted)).toEqual([true, true]);
+});
+
+it("closing the locks withdraws their requests from the duplicate's queue", async () => {
+  const { instances, send, pass, duplicate, world } = setUp({ reply: info('new') });
+  void send();
+  await pass(3_000);
+  await send();
+  await instances[0]?.withdrawRequests?.(new Error('closed'), world);
+  expect(duplicate.withdrawRequests).toHaveBeenCalledOnce();
+});
