@@ -3,6 +3,7 @@
  * elapsed time. Replies are read between two ticks, so a blocked event loop doesn't look like silence.
  */
 import { isError } from '../../base/error.ts';
+import { LinkedList } from '../../base/structs/linked-list.ts';
 
 /** A key is silent at this tick, counted from the first that finds it unanswered. */
 const SILENT_AT_TICK = 3;
@@ -18,7 +19,7 @@ interface Request {
 }
 
 export class UnansweredRequests {
-  readonly #requests = new Set<Request>();
+  #requests = new LinkedList<Request>();
   /** For each key, its oldest request that is known to be unanswered, and how long that has been waiting. */
   readonly #waitsByKey = new Map<string, { readonly number: number; ticks: number }>();
   readonly #isCluster: boolean;
@@ -40,18 +41,18 @@ export class UnansweredRequests {
   /** Wraps a reply, so that `abandon` rejects it. @param key the first key, unless the request may block or be delayed */
   track<Reply>(reply: Reply | Promise<Reply>, key?: string): Promise<Reply> {
     return new Promise((resolve, reject) => {
-      const request = { number: ++this.#lastNumber, key, reject };
-      this.#requests.add(request);
-      const settle = (isAnswer: boolean, deliver: () => void) => {
-        this.#requests.delete(request);
-        if (request.number <= this.#abandonedUpTo) return reject(createAbandonedError());
-        this.#noteResult(request, isAnswer);
-        deliver();
-      };
+      const requests = this.#requests;
+      const link = requests.add({ number: ++this.#lastNumber, key, reject });
       Promise.resolve(reply).then(
-        (value) => settle(true, () => resolve(value)),
-        (error: unknown) =>
-          settle(isError(error) && SERVER_ERROR_PATTERN.test(error.message), () => reject(error)),
+        (value) => {
+          requests.remove(link);
+          if (this.#accept(link.value, true)) resolve(value);
+        },
+        (error: unknown) => {
+          requests.remove(link);
+          if (this.#accept(link.value, isError(error) && SERVER_ERROR_PATTERN.test(error.message)))
+            reject(error);
+        },
       );
     });
   }
@@ -60,7 +61,7 @@ export class UnansweredRequests {
   tick(): string | undefined {
     if (this.#requests.size > 0) this.#idleTicks = 0;
     else if (++this.#idleTicks > MAX_IDLE_TICKS) this.#waitsByKey.clear();
-    for (const request of this.#requests) this.#noteResult(request, false);
+    for (const request of this.#requests.toArray()) this.#noteResult(request, false);
     // A request that is behind others in a burst isn't lost while those are being answered.
     for (const wait of this.#waitsByKey.values())
       wait.ticks = this.#oldestAnswered < wait.number ? 1 : wait.ticks + 1;
@@ -75,14 +76,22 @@ export class UnansweredRequests {
   /** Rejects all requests, as a client does that loses its connection. A late reply may come from a replaced master. */
   abandon(): void {
     this.#abandonedUpTo = this.#lastNumber;
-    for (const { reject } of this.#requests) reject(createAbandonedError());
+    for (const { reject } of this.#requests.toArray()) reject(createAbandonedError());
     this.forget();
   }
 
   /** Call it after a reconnect, in which a client may drop requests without ever settling them. */
   forget(): void {
-    this.#requests.clear();
+    this.#requests = new LinkedList();
     this.#waitsByKey.clear();
+  }
+
+  /** Notes a request's result, unless it has been abandoned. Returns whether to deliver it. */
+  #accept(request: Request, isAnswer: boolean): boolean {
+    const isAbandoned = request.number <= this.#abandonedUpTo;
+    if (isAbandoned) request.reject(createAbandonedError());
+    else this.#noteResult(request, isAnswer);
+    return !isAbandoned;
   }
 
   #noteResult({ key, number }: Request, isAnswer: boolean): void {
