@@ -97,3 +97,11 @@ it("doesn't report the fencing counter of a contended lock of the drop-in as a r
   const count = (redis: Redis) => new DropIn([redis]).using(['mutex'], 5_000, () => redis.incr('n'));
   expect(await explore({ clients: [count, count], sharesMemory: false })).toMatchObject({ isComplete: true });
 });
+
+it("the subscriptions of a Sentinel client's locks aren't steps of a caller", async ({ onTestFinished }) => {
+  const redis = new Redis({ name: 'main', sentinels: [{ host: '127.0.0.1', port: 1 }], lazyConnect: true });
+  onTestFinished(() => redis.disconnect());
+  const locks = new Redlock([redis]);
+  const call = () => locks.using('total', () => count(redis));
+  expect(await explore({ clients: [call, call] })).toMatchObject({ isComplete: true });
+});
