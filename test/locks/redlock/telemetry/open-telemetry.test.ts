@@ -8,6 +8,7 @@ import {
   flushPending,
   quorumFixture,
 } from '../../../support/redlock/quorum.ts';
+import { expectWarning } from '../../../support/warnings.ts';
 
 interface Recorded {
   readonly name: string;
@@ -132,6 +133,7 @@ describe('openTelemetry', () => {
   });
 
   it('records a pause and its duration', async () => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { client, trueClock, nodes } = quorumFixture(1);
     const locks = client({ telemetry: openTelemetry(api) });
     await (await locks.acquire('begin')).release();

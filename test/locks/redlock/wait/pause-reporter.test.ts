@@ -5,7 +5,7 @@ import { LOCK_CHANNELS, Redlock } from '../../../../src/redlock.ts';
 import { createCachingEngine } from '../../../support/compile-cache.ts';
 import { createTrueClock } from '../../../support/redlock/quorum.ts';
 import { SEED } from '../../../support/seed.ts';
-import { captureWarnings } from '../../../support/warnings.ts';
+import { captureWarnings, expectWarning } from '../../../support/warnings.ts';
 
 async function createService(serverCount = 1) {
   const clock = createTrueClock(Number(SEED));
@@ -125,6 +125,7 @@ it('contention, and a failover of one server in three, are no pause', async () =
 
 describe('checkHealth', () => {
   it('follows an outage and a grace period without any lock call', async () => {
+    expectWarning('TIDELOCK_NEW_SERVER');
     const { clock, engine, locks } = await createService();
     const check = () => clock.advanceUntil(locks.checkHealth());
     expect(await check()).toEqual({ isReady: true, cause: undefined, remainingMs: undefined });
