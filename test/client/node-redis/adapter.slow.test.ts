@@ -111,6 +111,7 @@ describe.skipIf(!oracleAvailable)('node-redis (needs redis-server)', () => {
     await expect(locks.tryAcquire('job')).rejects.toThrow(/grace period|quarantine/);
     expect(warn.mock.calls).toEqual([
       [expect.stringContaining('multi-database'), expect.objectContaining({ code: 'TIDELOCK_CLIENT' })],
+      [expect.stringContaining('grace period'), expect.objectContaining({ code: 'TIDELOCK_PAUSE' })],
     ]);
   });
 });

@@ -79,7 +79,9 @@ it.each(quickSample(HOOKS, 4))(
     await clock.advanceAsync(15_000);
 
     expect(fail).toHaveBeenCalled();
-    expect(warnings).toHaveLength(isTelemetry ? 1 : 0);
+    // To the locks, an `evaluate` that keeps throwing is an outage.
+    const pause = failing === 'evaluate' ? [expect.stringContaining('Lock calls are paused')] : [];
+    expect(warnings).toEqual(isTelemetry ? [expect.stringContaining('telemetry')] : pause);
     fail.mockImplementation(() => undefined);
     await clock.advanceUntil(Promise.all(useAll(1_000)));
     expect([locks.counters.held, locks.work.callbackCount]).toEqual([0, 0]);
