@@ -61,8 +61,8 @@ it('finds no regular expression in the source that backtracks', { timeout: 1_200
     findPatterns(tree).map((each) => ({ path, ...each })),
   );
   const slow = [];
-  for (const { path, source, flags } of patterns)
-    if (await backtracks({ source, flags })) slow.push(`${path}: /${source}/${flags}`);
+  for (const [text, uses] of Map.groupBy(patterns, ({ source, flags }) => `/${source}/${flags}`))
+    if (await backtracks(uses[0]!)) slow.push(...uses.map(({ path }) => `${path}: ${text}`));
   expect(patterns.length).toBeGreaterThan(1000);
   expect(slow).toEqual([]);
 });

@@ -42,10 +42,6 @@ export interface Duplicator {
 const CLIENT_INFO = ['CLIENT', 'INFO'];
 const PROBED_COMMANDS = [CLIENT_INFO];
 const NEVER_ABORTED = new AbortController().signal;
-/** Matches a client of CLIENT LIST whose commands are queued behind one that blocks. A worker's own connection has none queued. */
-const STUCK_CLIENT_PATTERN = / flags=\w*b.* qbuf=[1-9]/;
-/** A list without these fields proves nothing. */
-const CLIENT_FIELDS_PATTERN = / flags=.* qbuf=\d/;
 /** Returns 1 if the server has one database, or if the selected one is the only one that contains the key. */
 const CONFIRM_DATABASE_LUA = `local others = -redis.call('EXISTS', KEYS[1])
 if redis.pcall('SELECT', 1).err then return 1 elseif others == 0 then return 0 end
@@ -85,7 +81,19 @@ export async function isWorthMoving(
   runSource(current, 'return 0', [key]).catch(() => {});
   await runSource(instance, 'return 0', [key]);
   const clients = String(await duplicate.send(['CLIENT', 'LIST']));
-  return CLIENT_FIELDS_PATTERN.test(clients) && !STUCK_CLIENT_PATTERN.test(clients);
+  return clients.trim().split('\n').every(isKnownNotStuck);
+}
+
+/** Whether a line of CLIENT LIST shows that no commands are queued behind one that blocks, as on a worker's own connection. */
+function isKnownNotStuck(line: string): boolean {
+  const fields = new Map(
+    line
+      .trim()
+      .split(' ')
+      .map((field) => field.split('=', 2) as [string, string]),
+  );
+  const [flags, queuedBytes] = [fields.get('flags'), fields.get('qbuf')];
+  return flags !== undefined && queuedBytes !== undefined && (!flags.includes('b') || queuedBytes === '0');
 }
 
 /** Returns the database of a client that doesn't reveal it, or undefined if its connection can't be asked. */
