@@ -93,9 +93,14 @@ describe('the package', () => {
       const [commonJs, module] = ['cjs', 'js'].map((extension) =>
         readProjectFile(join(INSTALLED, `dist/${name}.${extension}`)),
       );
-      const listFunctions = (code = '') => code.match(/(?<=^(?:async )?function )\w+/gm);
+      const listFunctions = (code = '') =>
+        ts
+          .createSourceFile('module.js', code, ts.ScriptTarget.Latest)
+          .statements.filter(ts.isFunctionDeclaration)
+          .map(({ name }) => name?.text)
+          .filter((each) => each !== '_interopNamespace');
       expect(commonJs).toMatch(new RegExp(`^// This is ${name}.js as CommonJS`));
-      expect(listFunctions(module)?.length).toBeGreaterThan(10);
+      expect(listFunctions(module).length).toBeGreaterThan(10);
       expect(listFunctions(commonJs)).toEqual(listFunctions(module));
     },
   );
