@@ -5,10 +5,13 @@ import './environment.ts';
 import { resetFirstWait } from './first-wait.ts';
 import { SEED } from './seed.ts';
 import { removeTemporaryDirectories } from './temporary-directory.ts';
-import { CHECKS_WARNINGS, checkWarnings, resetWarnings } from './warnings.ts';
+import { allowWarning, CHECKS_WARNINGS, checkWarnings, resetWarnings } from './warnings.ts';
 
 resetFirstWait(expect.getState().testPath);
 fc.configureGlobal({ ...fc.readConfigureGlobal(), seed: Number(SEED) });
 beforeEach(resetWarnings);
+// Users copy these two files, so they can't import our helpers. Some of their runs meet a server without lock data.
+if (/test\/locks\/(clock-drift|failover)\.test\.ts$/.test(expect.getState().testPath ?? ''))
+  beforeEach(() => allowWarning('TIDELOCK_NEW_SERVER'));
 if (CHECKS_WARNINGS) aroundEach(checkWarnings);
 afterAll(removeTemporaryDirectories);
