@@ -203,7 +203,7 @@ export function isHealthyVerdict({ kind }: Verdict): boolean {
   return kind === 'held' || kind === 'granted' || kind === 'unanswered';
 }
 
-function causeOf(verdict: Verdict): Error | undefined {
+export function causeOf(verdict: Verdict): Error | undefined {
   return verdict.connectionError ?? (verdict.kind === 'down' ? verdict.cause : undefined);
 }
 

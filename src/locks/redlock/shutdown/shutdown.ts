@@ -49,7 +49,7 @@ export class Shutdown {
   /** The functions that stop each `runOnce` call with `retries` from waiting. */
   readonly standbyJobs = new Set<() => void>();
   readonly #services: SharedServices;
-  /** Those of each quorum that closes with this one, beginning with its own. */
+  /** The services of every quorum that this shutdown closes. */
   readonly #allServices: SharedServices[];
   readonly #work: RunningWork;
   #phase: Phase = { kind: 'open' };

@@ -12,7 +12,7 @@ import { MAX_REPORT_GAP_MS } from './retry.ts';
 const DRAIN_TO_PAUSE_RATIO = 4;
 /** A call that sends its winning request within this time hasn't queued. */
 const MAX_PROMPT_WAIT_MS = 5;
-/** The queue that has been quiet for the longest is forgotten first. Its callers then fail after their usual `waitMs`. */
+/** The name that was held up longest ago is forgotten first. Its callers then fail after their usual `waitMs`. */
 const MAX_QUEUES = 50_000;
 
 /** The callers of a name that a pause has held up, and those that have queued behind them since. */

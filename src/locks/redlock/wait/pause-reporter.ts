@@ -4,7 +4,7 @@
  */
 
 import type { Timer } from '../../../base/world.ts';
-import { isHealthyVerdict, type Verdict } from '../error.ts';
+import { causeOf, isHealthyVerdict, type Verdict } from '../error.ts';
 import { graceLeftMs } from '../failure/advice.ts';
 import { describeVote, QUARANTINE_CAUSES } from '../failure/describe-vote.ts';
 import type { ResourceKeys } from '../message/key.ts';
@@ -23,7 +23,7 @@ interface Pause {
   readonly firstSeenAtMs: number;
   /** The end of the grace period, or else when a call was last held up. */
   untilMs: number;
-  /** Those of the first call that was held up. */
+  /** The resources of the first call that was held up. */
   readonly resources: readonly string[];
   /** The restart records of all such calls. A cluster has one for each hash slot. */
   readonly records: Set<string>;
@@ -171,7 +171,7 @@ export class PauseReporter {
 export function describeCause(verdicts: readonly Verdict[]): string {
   const causes = verdicts.flatMap((verdict) => {
     const server = `Redis at ${verdict.instance}`;
-    const error = verdict.connectionError ?? (verdict.kind === 'down' ? verdict.cause : undefined);
+    const error = causeOf(verdict);
     if (error !== undefined) return `${server} is unavailable (${error.message})`;
     if (verdict.kind === 'unanswered' || isHealthyVerdict(verdict)) return [];
     if (verdict.kind === 'timed-out') return `${server} doesn't answer`;
