@@ -76,7 +76,7 @@ export function drizzleFence(db: unknown, options: OrmFenceOptions): unknown {
 function chooseTransaction(
   db: Drizzle,
   { dialect }: OrmFenceOptions,
-): Pick<Adapter<Queryable, unknown>, 'transaction' | 'seal'> {
+): Pick<Adapter<Queryable, unknown>, 'transaction' | 'seal' | 'endsWithCommit'> {
   const pool = db.session.client;
   const runOn = (borrow: () => Promise<PooledConnection>) => async (work: Work<Queryable>, config: unknown) =>
     runPooledTransaction(await borrow(), (client) => begin(db.session, client, config), work);
@@ -88,7 +88,11 @@ function chooseTransaction(
       "with the dialect 'mysql', drizzleFence needs a Drizzle on a pool of mysql2. Otherwise it can't stop the writes that follow a deadlock",
     );
   const seal = new SessionSeal();
-  return { seal: seal.apply, transaction: runOn(() => borrowFromMysql(pool, seal)) };
+  return {
+    seal: seal.apply,
+    endsWithCommit: () => true,
+    transaction: runOn(() => borrowFromMysql(pool, seal, (client) => commit(db, client))),
+  };
 }
 
 /** Has Drizzle start the transaction. Its callback never settles, because the adapter commits or rolls back. */

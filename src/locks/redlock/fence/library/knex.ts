@@ -72,6 +72,7 @@ export function knexFence(db: unknown, options: OrmFenceOptions): unknown {
   return new TransactionFence<Queryable, Config>({
     ...settings,
     ...(seal && { seal: seal.apply }),
+    endsWithCommit: () => true,
     query: (sql, tx = knex) => skipPostProcessing(tx.raw(sql)),
     transaction(work, config) {
       if (config?.connection !== undefined)

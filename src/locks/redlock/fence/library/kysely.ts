@@ -77,6 +77,7 @@ export function kyselyFence(db: unknown, options: KyselyFenceOptions): unknown {
   return new TransactionFence<Queryable, IsolationOptions>({
     ...settings,
     ...(seal && { seal: seal.apply }),
+    endsWithCommit: () => true,
     query: (sql, tx = kysely) => send(tx, sql),
     transaction(work, txOptions) {
       const level = parseIsolationLevel(txOptions);

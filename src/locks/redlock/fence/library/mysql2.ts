@@ -40,6 +40,7 @@ export function mysql2Fence(pool: unknown, options?: DriverFenceOptions): unknow
     ...parseDriverOptions('mysql2Fence', options),
     dialect: 'mysql',
     seal: seal.apply,
+    endsWithCommit: () => true,
     // `execute` would keep every statement prepared. The pool may be set to return rows in another form.
     query: (sql, tx = pool) => tx.query({ sql, rowsAsArray: false, nestTables: false }),
     async transaction(work, txOptions) {

@@ -83,11 +83,12 @@ export async function runPooledTransaction<Tx>(
   await end('COMMIT');
 }
 
-/** @param commit sends the `COMMIT`, for a library that wraps the driver's errors */
-export async function borrowFromPg(
-  pool: PgPool,
-  commit = (client: GatedClient): unknown => client.query('COMMIT'),
-): Promise<PooledConnection> {
+/** A library that wraps the driver's errors passes its own version of this. */
+function sendCommit(client: GatedClient): unknown {
+  return client.query('COMMIT');
+}
+
+export async function borrowFromPg(pool: PgPool, commit = sendCommit): Promise<PooledConnection> {
   const connection = await pool.connect();
   const gate = new StatementGate();
   let isIntact = true;
@@ -133,7 +134,11 @@ function watchReply(reply: Promise<unknown>, doubt: () => void): Promise<unknown
   return reply;
 }
 
-export async function borrowFromMysql(pool: MysqlPool, seal: SessionSeal): Promise<PooledConnection> {
+export async function borrowFromMysql(
+  pool: MysqlPool,
+  seal: SessionSeal,
+  commit = sendCommit,
+): Promise<PooledConnection> {
   const connection = await pool.getConnection();
   const gate = new StatementGate();
   const client = {
@@ -152,11 +157,19 @@ export async function borrowFromMysql(pool: MysqlPool, seal: SessionSeal): Promi
     isIntact: () => false,
     async end(sql) {
       let isClean = false;
+      const lift = () => seal.lift((text) => connection.query(text));
+      // With `pipelining`, this takes one round trip.
+      const sendAndLift: Send = async (...args) => {
+        const [reply, isLifted] = await Promise.all([connection.query(...args), lift()]);
+        isClean = isLifted;
+        return reply;
+      };
       try {
-        const reply = connection.query(sql);
-        // Lifting the seal after a failed rollback would commit. A commit needn't wait, which saves a round trip with `pipelining`.
-        if (sql === 'ROLLBACK') await reply;
-        [, isClean] = await Promise.all([reply, seal.lift((text) => connection.query(text))]);
+        if (sql === 'ROLLBACK') {
+          // Lifting the seal after a failed rollback would commit.
+          await connection.query(sql);
+          isClean = await lift();
+        } else await commit({ query: sendAndLift });
       } finally {
         if (isClean) connection.release();
         else connection.destroy();

@@ -39,6 +39,7 @@ export interface PrismaClient extends Queryable {
       readonly config?: { readonly query_timeout?: number; readonly connectionString?: string };
     };
   };
+  readonly _extensions?: { getAllClientExtensions(): { readonly $transaction?: unknown } | undefined };
   $connect(): unknown;
   $extends(extension: { query: { $allOperations(operation: Operation): Promise<unknown> } }): PrismaClient;
   $transaction(work: Work<Queryable>, config: PrismaConfig | undefined): Promise<unknown>;

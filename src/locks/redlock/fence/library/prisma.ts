@@ -54,6 +54,9 @@ export function prismaFence(prisma: unknown, options: OrmFenceOptions): unknown 
   return new TransactionFence<Queryable, PrismaConfig>({
     ...settings,
     sharesConnection: settings.dialect === 'sqlite',
+    // An extension can replace `$transaction`.
+    endsWithCommit: () =>
+      client._extensions !== undefined && !client._extensions.getAllClientExtensions()?.$transaction,
     query: (sql, tx) =>
       tx === undefined || !context.isMysql
         ? (tx ?? client).$queryRawUnsafe(sql)

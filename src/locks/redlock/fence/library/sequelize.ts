@@ -12,6 +12,7 @@ interface Transaction {
   /** While this is set, Sequelize refuses statements, and names it in its error. */
   finished?: string | undefined;
   readonly savepoints: Transaction[];
+  readonly _afterCommitHooks?: readonly unknown[];
   commit(): Promise<void>;
   rollback(): Promise<void>;
   /** Releases the connection after a commit or rollback. */
@@ -28,6 +29,7 @@ interface Sequelize {
   query(sql: string, options: object): Promise<unknown>;
   transaction(config: Config, work: Work<Transaction>): Promise<unknown>;
   getDialect(): string;
+  hasHook(name: string): boolean;
 }
 
 /** Overrides the application's `query` defaults, which could reshape the rows or send a write to a replica. */
@@ -62,6 +64,7 @@ export function sequelizeFence(sequelize: unknown, options: OrmFenceOptions): un
   return new TransactionFence<Transaction, Config>({
     ...settings,
     ...(seal && { seal: seal.apply }),
+    endsWithCommit: (tx) => tx._afterCommitHooks?.length === 0 && !db.hasHook('afterQuery'),
     // That is only so for an in-memory database.
     sharesConnection: settings.dialect === 'sqlite',
     query: (sql, transaction) => db.query(sql, { ...RAW_QUERY, transaction }),

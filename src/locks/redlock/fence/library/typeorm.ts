@@ -32,6 +32,7 @@ interface QueryRunner {
 
 interface DataSource {
   readonly manager: Manager;
+  readonly subscribers?: readonly unknown[];
   createQueryRunner(): QueryRunner;
   transaction(
     ...args: [isolationLevel: string, work: Work<Manager>] | [work: Work<Manager>]
@@ -72,6 +73,7 @@ export function typeormFence(dataSource: unknown, options: OrmFenceOptions): unk
   return new TransactionFence<Manager, { readonly isolationLevel?: string }>({
     ...settings,
     ...(seal && { seal: seal.apply }),
+    endsWithCommit: () => source.subscribers?.length === 0,
     sharesConnection: settings.dialect === 'sqlite',
     query: (sql, tx = source.manager) => tx.query(sql),
     transaction(work, txOptions) {

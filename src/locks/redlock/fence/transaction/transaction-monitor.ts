@@ -2,7 +2,8 @@
  * Finds out whether a transaction is still the one that locked the fence's rows. `COMMIT` doesn't tell: it succeeds after
  * PostgreSQL has aborted the transaction, and after a deadlock or an implicit commit has ended it on MySQL.
  *
- * If the commit fails, it asks the database what happened. The error doesn't tell: it may come from a hook that ran after the commit.
+ * If the commit fails, it asks the database what happened, because the error may come from a hook that ran after the commit. MySQL
+ * can't be asked, so there the error decides, if the adapter rules out such hooks.
  */
 import type { Host } from '../../../../base/host/host.ts';
 import { walkCauseChain } from '../../failure/cause-chain.ts';
@@ -13,6 +14,8 @@ import type { Adapter } from './option.ts';
 
 /** The errors with which the server rolls back: a deadlock, and a conflict under the snapshot isolation of MariaDB 11.6.2 and later. */
 const CONFLICT_ERROR_NUMBERS = [1_213, 1_020];
+/** A `COMMIT` also rolls back if it times out behind a backup's lock, if the server has become read-only, or if Group Replication rejects it. */
+const REFUSED_COMMIT_ERROR_NUMBERS = [1_213, 1_020, 1_205, 1_290, 3_101];
 /** The outage that failed the commit may also block the question about it. */
 const OUTCOME_TIMEOUT_MS = 5_000;
 
@@ -26,18 +29,15 @@ export interface TransactionMonitor<Tx> {
   /** Call it instead of `isOpen` if the callback has thrown `error`. */
   hasEndedBefore(error: unknown, tx: Tx, mark: LockedMark): MaybeAsync<boolean>;
   /** Whether the database confirms that a transaction whose commit has failed wrote nothing. Never rejects. */
-  isRolledBack(mark: LockedMark): MaybeAsync<boolean>;
+  isRolledBack(mark: LockedMark, error: unknown, tx: Tx): MaybeAsync<boolean>;
 }
 
-interface MysqlSetup {
-  readonly hasSavepoints: boolean;
-  readonly seal: Adapter<unknown>['seal'];
-}
+type MysqlSetup<Tx> = Pick<Adapter<Tx>, 'seal' | 'endsWithCommit'> & { readonly hasSavepoints: boolean };
 
 export function createMonitor<Tx>(
   table: MarkTable<Tx>,
   host: Host,
-  setup: MysqlSetup,
+  setup: MysqlSetup<Tx>,
 ): TransactionMonitor<Tx> {
   const { selectIfOpen, selectIfRolledBack } = DIALECTS[table.dialectName];
   if (!selectIfOpen || !selectIfRolledBack) return createMysqlMonitor(table, host, setup);
@@ -72,7 +72,7 @@ export function supportsSavepoints<Tx>(table: MarkTable<Tx>, tx: Tx): MaybeAsync
 function createMysqlMonitor<Tx>(
   table: MarkTable<Tx>,
   host: Host,
-  { hasSavepoints, seal }: MysqlSetup,
+  { hasSavepoints, seal, endsWithCommit }: MysqlSetup<Tx>,
 ): TransactionMonitor<Tx> {
   const usesSavepoint = hasSavepoints || seal !== undefined;
   const accepts = (sql: string, tx: Tx) => host.runCheck(() => table.accepts(sql, tx));
@@ -101,17 +101,18 @@ function createMysqlMonitor<Tx>(
     isOpen,
     // A conflict or a lost connection has rolled back, and applications recognise them by the driver's error.
     hasEndedBefore: async (error, tx) =>
-      !isConflict(error) && !(await isOpen(tx)) && accepts(COMMON_SQL.ping, tx),
-    isRolledBack: () => false,
+      !hasErrorNumber(error, CONFLICT_ERROR_NUMBERS) && !(await isOpen(tx)) && accepts(COMMON_SQL.ping, tx),
+    isRolledBack: (_, error, tx) =>
+      hasErrorNumber(error, REFUSED_COMMIT_ERROR_NUMBERS) && endsWithCommit?.(tx) === true,
   };
 }
 
 /** Most libraries keep the server's error number in `errno`. Sequelize and Prisma each have their own place. */
-function isConflict(error: unknown): boolean {
+function hasErrorNumber(error: unknown, numbers: readonly number[]): boolean {
   return [...walkCauseChain(error)].some((cause) => {
-    const { errno, parent, meta } = Object(cause);
-    return CONFLICT_ERROR_NUMBERS.includes(
-      Number(errno ?? parent?.errno ?? meta?.driverAdapterError?.cause?.originalCode),
+    const { errno, parent, meta, originalCode } = Object(cause);
+    return numbers.includes(
+      Number(errno ?? parent?.errno ?? originalCode ?? meta?.driverAdapterError?.cause?.originalCode),
     );
   });
 }

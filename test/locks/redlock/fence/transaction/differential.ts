@@ -319,6 +319,7 @@ export function testDifferences(library: Library): void {
       });
 
     if (dialect === 'postgres') testIgnoredFailures(library);
+    if (dialect === 'mysql') testRefusedCommits(library);
     if (dialect === 'sqlite') testSqlite(library);
     if (name.startsWith('Prisma')) testTimeouts(library);
     if (name === 'Prisma') testPrisma(library);
@@ -347,6 +348,40 @@ function testIgnoredFailures(library: Library): void {
     expect(Object(error).name).not.toBe('OutcomeUnknown');
     expect(amounts).toEqual(error === undefined ? [1] : []);
   });
+}
+
+/** Each pair makes the server refuse a `COMMIT`, and ends that again. MariaDB has no way to stop root from writing. */
+const BACKUP = ['FLUSH TABLES WITH READ LOCK', 'UNLOCK TABLES'] as const;
+const READ_ONLY = ['SET GLOBAL super_read_only = 1', 'SET GLOBAL read_only = 0'] as const;
+
+function testRefusedCommits(library: Library): void {
+  const { name } = library;
+  const reopen = () => openVariant(library, { config: {} });
+
+  it('has the same outcome if the server refuses the commit', async () => {
+    const subject = await reopen();
+    const { select } = subject.server;
+    const isMysql = (await select("SHOW VARIABLES LIKE 'super_read_only'")).length > 0;
+    const [start, stop] = isMysql ? READ_ONLY : BACKUP;
+    const comparison = new Comparison(library, subject);
+    const steps: Step[] = ['SET lock_wait_timeout = 0', 1, () => select(start)];
+    const own = await comparison.runOwn(steps).finally(() => select(stop));
+    const fenced = await comparison.runFenced(steps).finally(() => select(stop));
+    expect(own.error).toBeDefined();
+    expect([describeError(fenced.error), fenced.amounts]).toEqual([describeError(own.error), []]);
+  });
+
+  const throwDeadlock = () => Promise.reject(Object.assign(new Error('deadlock'), { errno: 1_213 }));
+  if (name === 'Sequelize' || name === 'TypeORM')
+    it("reports an unknown outcome if a hook throws a server's error after the commit", async () => {
+      const subject = await reopen();
+      const addHook: Step = ({ tx }) =>
+        name === 'Sequelize'
+          ? tx.afterCommit(throwDeadlock)
+          : Object(subject.stack.db).subscribers.push({ afterTransactionCommit: throwDeadlock });
+      const { error, amounts } = await new Comparison(library, subject).runFenced([1, addHook]);
+      expect([Object(error).name, amounts]).toEqual(['OutcomeUnknown', [1]]);
+    });
 }
 
 function testSqlite(library: Library): void {
