@@ -141,7 +141,7 @@ export class AofDirectory {
     if (other !== undefined)
       throw new AofFileError(
         this.path,
-        `it contains an AOF named ${other}, but appendfilename is ${appendfilename}: set appendfilename to ${other}, or move that AOF elsewhere`,
+        `it contains an AOF named ${other}, but appendfilename is ${appendfilename}. To load it, pass \`config: { appendfilename: ${JSON.stringify(other)} }\` to Engine.open, or \`--appendfilename ${quoteShellWord(other)}\` to tidelock. Otherwise move that AOF elsewhere`,
       );
   }
 
@@ -169,7 +169,7 @@ export class AofDirectory {
       if (orphan === undefined) return undefined;
       throw new AofFileError(
         this.path,
-        `it contains AOF files (${orphan}), but ${this.#filePrefix}${MANIFEST_EXTENSION}, which lists them, is missing: restore the manifest, or move the directory elsewhere to start without them`,
+        `it contains AOF files (${orphan}), but ${this.#filePrefix}${MANIFEST_EXTENSION}, which lists them, is missing: restore the manifest, or move ${this.path} elsewhere to start without them`,
       );
     }
     if (isUnfinishedManifest(text)) return undefined;

@@ -25,7 +25,7 @@ export class AofReplayer {
 
   /** @param startCommand the shell command that starts a server on these files */
   constructor(core: Core, droppedTally: DroppedTally, startCommand = 'tidelock serve') {
-    this.#errorAdvice = `Nothing was changed. To keep every write, load the AOF in the server that wrote it, and save a snapshot for tidelock. To load the rest without such commands, run \`${startCommand} --skip-unsupported-data yes\`, or set skip-unsupported-data in the engine's config`;
+    this.#errorAdvice = `Nothing was changed. To keep every write, load the AOF in the server that wrote it, and save a snapshot for tidelock. To load the rest without such commands, run \`${startCommand} --skip-unsupported-data yes\`, or pass \`config: { 'skip-unsupported-data': true }\` to Engine.open`;
     this.#core = core;
     this.#droppedTally = droppedTally;
     const db = core.keyspace.databases[0]!;

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import type { Disk } from '../disk/disk.ts';
 import { runProcedureAsync } from '../disk/disk-operation.ts';
 import { saveFile } from '../disk/save-file.ts';
-import { formatRecord, NO_SNAPSHOT, parseRecord, startSeries } from '../snapshot/snapshot-stamp.ts';
+import { formatRecord, parseRecord, rollBack } from '../snapshot/snapshot-stamp.ts';
 import type { AofDirectory } from './aof-directory.ts';
 import { type AofFileStatus, readAofFile } from './file/aof-file.ts';
 import { type AofFiles, beginsWithRdb, readPreamble } from './load-aof.ts';
@@ -96,7 +96,9 @@ export async function repairAof(
     .map((part, index) => (index === last ? { ...part, sealedBytes: undefined } : part));
   // The snapshot may contain writes that the AOF is about to lose, so the next start must keep it.
   const losesWrites = broken.state !== 'cut' || later.length > 0;
-  const superseded = losesWrites ? forgetSnapshots(manifest.superseded) : manifest.superseded;
+  const superseded = losesWrites
+    ? formatRecord(rollBack(parseRecord(manifest.superseded)))
+    : manifest.superseded;
   const chunks = [
     Buffer.from(formatManifest({ ...manifest, incrementalFiles: lasting, superseded }), 'latin1'),
   ];
@@ -107,10 +109,4 @@ export async function repairAof(
   // Truncate last: while the manifest lists the later files, only the damage keeps the AOF from loading with a gap.
   await truncateAndSync(broken.path, broken.intactBytes, disk);
   return kept;
-}
-
-/** Keeps the file names, because a manifest without any is taken for one from before tidelock recorded snapshots. */
-function forgetSnapshots(superseded: readonly string[] | undefined): readonly string[] {
-  const names = [...parseRecord(superseded).keys()];
-  return formatRecord(new Map(names.map((name) => [name, startSeries(NO_SNAPSHOT)])));
 }

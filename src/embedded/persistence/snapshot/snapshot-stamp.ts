@@ -65,6 +65,29 @@ export function parseRecord(lines: readonly string[] = []): SnapshotRecord {
   );
 }
 
+const ROLLED_BACK_PREFIX = 'before-';
+
+/** Records that the AOF has been truncated, so that these snapshots may contain writes that it lacks. */
+export function rollBack(record: SnapshotRecord): SnapshotRecord {
+  const mark = (id: string) => (id.startsWith(ROLLED_BACK_PREFIX) ? id : ROLLED_BACK_PREFIX + id);
+  return new Map([...record].map(([name, stamp]) => [name, { ...stamp, id: mark(stamp.id) }]));
+}
+
+/**
+ * Whether the AOF's own engine has left this snapshot at `path`, although the record doesn't name it: a crash came before the
+ * manifest's update, a repair has truncated the AOF, or the snapshot's size has changed since.
+ */
+export function isOwnSnapshot(
+  record: SnapshotRecord,
+  path: string,
+  { series, count, id }: SnapshotStamp,
+): boolean {
+  const latest = [...record.values()].at(-1);
+  if (series === latest?.series && count > latest.count) return true;
+  const toRandomPart = (each: string) => each.replace(ROLLED_BACK_PREFIX, '').split('-')[0];
+  return toRandomPart(record.get(recordedName(path))?.id ?? NO_SNAPSHOT) === toRandomPart(id);
+}
+
 /** Adds the file's size to the stamp inside it, so that a truncated copy doesn't pass for the original. */
 export function addSize(stamp: SnapshotStamp, size: number): SnapshotStamp {
   return { ...stamp, id: `${stamp.id}-${size}` };

@@ -19,6 +19,7 @@ import { encodeCommands } from '../../../support/wire/encode-commands.ts';
 import {
   AGREE,
   AOF,
+  crashAfterSnapshot,
   DIVERGE,
   earlierTidelock,
   MANIFEST,
@@ -47,8 +48,8 @@ interface Row {
 const KEPT_SUFFIX_PATTERN = /\.(outdated|superseded).*/;
 const KEEPS_SNAPSHOT = `aof, keeps ${SNAPSHOT}`;
 const KEEPS_AOF = `snapshot, keeps ${AOF}`;
-const UNNAMED = { ours: [KEEPS_SNAPSHOT, KEEPS_SNAPSHOT, KEEPS_AOF], theirs: ['aof', 'snapshot'] } as const;
-const FROM_REDIS = { ...UNNAMED, ours: ['refuses', KEEPS_SNAPSHOT, KEEPS_AOF] } as const;
+const UNNAMED = { ours: ['refuses', KEEPS_SNAPSHOT, KEEPS_AOF], theirs: ['aof', 'snapshot'] } as const;
+const AFTER_CRASH = { ...UNNAMED, ours: [KEEPS_SNAPSHOT, KEEPS_SNAPSHOT, KEEPS_AOF] } as const;
 const NAMED = { ours: ['aof', 'aof', KEEPS_SNAPSHOT], theirs: ['aof', 'snapshot'] } as const;
 const TRUSTS_AOF = {
   ours: [KEEPS_SNAPSHOT, KEEPS_SNAPSHOT, KEEPS_SNAPSHOT],
@@ -137,8 +138,7 @@ const ROWS: readonly Row[] = [
   {
     title: "tidelock's AOF, and a snapshot that a crash kept out of the manifest before dbfilename changed",
     async prepare(dir) {
-      await tidelock(dir, true, 'SAVE');
-      await restoreAfter(join(dir, MANIFEST), () => tidelock(dir, true, DIVERGE));
+      await crashAfterSnapshot(dir);
       await withOtherName(dir, 'SAVE; SAVE');
     },
     ...UNNAMED,
@@ -178,7 +178,7 @@ const ROWS: readonly Row[] = [
     title: "tidelock's AOF, and a snapshot that redis wrote later",
     prepare: (dir) =>
       tidelock(dir, true, 'SET k aof; SAVE').then(() => redis(dir, false, 'SET k snapshot; SAVE')),
-    ...FROM_REDIS,
+    ...UNNAMED,
   },
   {
     title: "tidelock's AOF, which redis has continued and saved",
@@ -187,11 +187,8 @@ const ROWS: readonly Row[] = [
   },
   {
     title: "tidelock's AOF, and a snapshot that a crash kept out of the manifest",
-    async prepare(dir) {
-      await tidelock(dir, true, 'SAVE');
-      await restoreAfter(join(dir, MANIFEST), () => tidelock(dir, true, DIVERGE));
-    },
-    ...UNNAMED,
+    prepare: crashAfterSnapshot,
+    ...AFTER_CRASH,
   },
   {
     title: "an older copy of tidelock's AOF, and its latest snapshot",
@@ -238,17 +235,17 @@ const ROWS: readonly Row[] = [
   {
     title: "redis's AOF, and its older snapshot",
     prepare: (dir) => redis(dir, true, DIVERGE),
-    ...FROM_REDIS,
+    ...UNNAMED,
   },
   {
     title: "redis's AOF, and its newer snapshot",
     prepare: (dir) => redis(dir, true, 'SET k aof; CONFIG SET appendonly no; SET k snapshot; SAVE'),
-    ...FROM_REDIS,
+    ...UNNAMED,
   },
   {
     title: "redis's AOF, and a snapshot from tidelock",
     prepare: (dir) => tidelock(dir, false, 'SET k snapshot; SAVE').then(() => redis(dir, true, 'SET k aof')),
-    ...FROM_REDIS,
+    ...UNNAMED,
   },
   {
     title: 'a single-file AOF, and a snapshot',

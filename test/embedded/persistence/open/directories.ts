@@ -49,6 +49,16 @@ export async function restoreAfter(path: string, step: () => Promise<void>): Pro
   writeFileSync(path, backup);
 }
 
+/** Leaves the files of `DIVERGE` as after a crash between the snapshot's rename and the manifest's update. */
+export async function crashAfterSnapshot(dir: string): Promise<void> {
+  await tidelock(dir, true, 'SAVE');
+  const engine = await Engine.open({ dir, appendonly: true, save: '' });
+  await restoreAfter(join(dir, MANIFEST), async () => {
+    for (const request of split(DIVERGE)) engine.call(...request);
+    await engine.close();
+  });
+}
+
 /** The key `k` is `snapshot` in the snapshot and `aof` in the AOF, or `both` where they agree. */
 export const DIVERGE = 'SET k snapshot; SAVE; SET k aof';
 export const AGREE =

@@ -8,6 +8,7 @@ import { createTemporaryDirectory } from '../../../support/temporary-directory.t
 import { expectWarning } from '../../../support/warnings.ts';
 import {
   AOF,
+  crashAfterSnapshot,
   DIVERGE,
   MANIFEST,
   readTree,
@@ -49,7 +50,7 @@ describe('a restored backup', () => {
       const dir = await restoreBackup();
       damage(dir);
       const before = readTree(join(dir, AOF));
-      await expect(Engine.open({ dir })).rejects.toThrow('cannot read');
+      await expect(Engine.open({ dir, appendonly: true })).rejects.toThrow('cannot read');
       expect(await readValue({ dir, appendonly: false, onLog() {} })).toBe('snapshot');
       expect(readTree(join(dir, `${AOF}.outdated`))).toEqual(before);
     },
@@ -67,7 +68,7 @@ describe('a restored backup', () => {
 
   it('is replaced with a current snapshot, even if nothing is written', async () => {
     const dir = await restoreBackup();
-    await readValue({ dir, onLog() {} });
+    await readValue({ dir, appendonly: true, onLog() {} });
     await using saved = await Engine.load(join(dir, SNAPSHOT));
     expect(saved.call('GET', 'k')).toBe('aof');
   });
@@ -91,13 +92,19 @@ describe('a restored backup', () => {
     expect(await readValue({ dir, appendonly: false, onLog() {} })).toBe('newer');
   });
 
-  it('makes `tidelock dump` say that it reads the AOF', async () => {
-    const printError = vi.spyOn(console, 'error').mockImplementation(() => {});
-    onTestFinished(() => printError.mockRestore());
+  it('makes `tidelock dump` ask which file to read', async () => {
     const dir = await restoreBackup();
-    expect(await resolveDataPath(dir)).toBe(dir);
-    expect(printError.mock.calls).toEqual([[expect.stringContaining(join(dir, SNAPSHOT))]]);
+    await expect(resolveDataPath(dir)).rejects.toThrow(`pass ${join(dir, SNAPSHOT)} or ${join(dir, AOF)}`);
   });
+});
+
+it('`tidelock dump` says that it reads the AOF if a crash has kept the snapshot out of the manifest', async () => {
+  const printError = vi.spyOn(console, 'error').mockImplementation(() => {});
+  onTestFinished(() => printError.mockRestore());
+  const dir = createTemporaryDirectory();
+  await crashAfterSnapshot(dir);
+  expect(await resolveDataPath(dir)).toBe(dir);
+  expect(printError.mock.calls).toEqual([[expect.stringContaining(join(dir, SNAPSHOT))]]);
 });
 
 describe("files that are set aside don't pile up", () => {

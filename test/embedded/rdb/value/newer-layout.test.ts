@@ -187,11 +187,15 @@ describe('RESTORE without compat', () => {
   });
 });
 
-it('needs skipModules to load a key without its module metadata, and reports what it drops', () => {
+it('needs skipModules to load a key without its module metadata or its protection from eviction, and reports what it drops', () => {
   const metadata = join(0xf3, 1, Buffer.from('kmet'), 2, 5, 0);
   const file = fileOf('REDIS0017', 0xf1, metadata);
-  expect(() => read(file)).toThrow(/after.* has metadata that a module attached.*set skipModules/);
-  expect(read(fileOf('REDIS0017', 0xf1)).keys.size).toBe(1);
+  expect(() => read(fileOf('REDIS0017', metadata))).toThrow(
+    /after.* would lose the metadata that modules.*set skipModules/,
+  );
+  expect(() => read(fileOf('REDIS0017', 0xf1))).toThrow(
+    /after.* would lose the protection from eviction.*set skipModules/,
+  );
   expect(read(file, true)).toEqual({
     keys: new Map([['after', 'it']]),
     dropped: ['after: the protection from eviction', 'after: the metadata that modules attached'],
