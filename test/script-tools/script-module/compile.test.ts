@@ -1,6 +1,7 @@
 /**
  * Tests the type declarations generated for scripts and libraries, and the check that a generated module is up to date.
  */
+import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
 import { fromText } from '../../../src/base/bytes.ts';
 import { readExpandedSync } from '../../../src/embedded/scripting/include/expand.ts';
@@ -24,6 +25,22 @@ const declared = (source: string): readonly string[] =>
   compile(source).flatMap(
     (named) => generateDeclarationFile(named).match(/(?<=^export declare const ).*(?=;$)/gm) ?? [],
   );
+
+it.each(['a\nb.lua', 'a\r.lua', `it's "a\\".lua`, 'a\\"b.lua'])(
+  'keeps the file name %j in a module',
+  (file) => {
+    const named = assignExportNames([
+      compiler.compile(
+        file,
+        readExpandedSync(file, () => fromText('return 1')),
+      ),
+    ]);
+    const definitions: unknown[] = [];
+    const runtime = { defineScript: (definition: unknown) => definitions.push(definition) };
+    runInNewContext(generateModule(named, { kind: 'commonjs' }), { exports: {}, require: () => runtime });
+    expect(definitions).toMatchObject([{ name: named[0]?.file }]);
+  },
+);
 
 it.each([
   [
