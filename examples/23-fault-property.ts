@@ -20,7 +20,8 @@ const step = fc.oneof(
 );
 
 const noUpdateIsLost = (isFenced: boolean) =>
-  fc.property(fc.array(step), async (steps) => {
+  // In fast-check 5, you can also write fc.property.
+  fc.asyncProperty(fc.array(step), async (steps) => {
     const time = manualClock();
     const redis = new Engine({ clock: time, replica: true });
     const account = { balance: 0, deposits: 0, fence: isFenced ? new MemoryFence() : undefined }; // your database

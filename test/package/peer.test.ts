@@ -64,6 +64,13 @@ groups.push([
       expect(await run(directory, process.execPath, ...LAB)).toMatch(/ exclusion +kept\n/);
     });
 
+    it('the example of a property test runs', async () => {
+      writeFileSync(join(directory, 'property.mts'), readProjectFile('examples/23-fault-property.ts'));
+      expect(await run(directory, process.execPath, 'property.mts')).toMatch(
+        /without a fence: \d+ deposits.*no update is lost/s,
+      );
+    });
+
     it("the samples in the lab's reference run", async () => {
       const page = readProjectFile('docs/reference/lab.md');
       const samples = [...page.matchAll(/^```ts\n(.*?)^```/gms)]
