@@ -138,6 +138,8 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
     'a cache with the same result for all clients of a class',
   'client/ioredis/expected-error.ts filtersByOptions':
     "one entry for each of the user's clients, held weakly",
+  'script-tools/project/embedded/source/token-range.ts enclosingBrackets':
+    'a cache for each list of tokens, held weakly',
   'client/transport/sender.ts transportsWithoutEval': "marks some of the user's clients, held weakly",
   'client/transport/stock-method.ts stockMethods': 'a cache with the same result for all clients of a class',
   'client/bun.ts connectionsByClient': "one entry for each of the user's clients, shared by all locks",

@@ -12,6 +12,7 @@ import { type CheckResult, checkFiles } from './check-files.ts';
 import { Linters } from './config-file.ts';
 import { findEnclosingProject } from './enclosing-project.ts';
 import type { FileDiagnostic } from './file-diagnostic.ts';
+import { findImportedLuaFiles } from './imported-files.ts';
 
 /**
  * Options for `lintProject`. They override the settings in `tidelock.lint.json`, except that `globals` are added to the
@@ -128,7 +129,11 @@ export async function checkProject(
     );
     return checkFiles(files, { linters, language, readEditorText, stdin, enclosingProject });
   };
-  const checked = await checkWithNamedScripts([...inMemory, ...onDisk], paths, check);
+  const checked = await checkWithNamedScripts(
+    [...inMemory, ...onDisk, ...findImportedLuaFiles(onDisk)],
+    paths,
+    check,
+  );
   return { ...checked, notices: [...notices, ...linters.warnings()] };
 }
 

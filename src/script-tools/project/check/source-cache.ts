@@ -56,7 +56,7 @@ interface Contents {
 
 const CACHE_FILE = 'node_modules/.cache/tidelock/lint-sources';
 /** Increase it when a change makes the entries of an earlier build of the same release invalid. */
-const FORMAT_REVISION = 3;
+const FORMAT_REVISION = 4;
 const NO_VERSION: FileVersion = [Number.NaN, Number.NaN, Number.NaN, Number.NaN];
 const VERSION_LENGTH = NO_VERSION.length;
 const CHECKSUM_BYTES = 4;

@@ -77,6 +77,8 @@ const CALLERS: readonly (readonly [string, string, Files])[] = [
   ['a comment in `import()`', SOURCE, caller(`const { TAKE } = await import(/* x */ '../pkg/take'); ${RUN}`)],
   ['a comment after `require`', SOURCE, caller(`const { TAKE } = require /**/ ('~limiter'); ${RUN_JOINED}`)],
   ['an escape', SOURCE, caller(`const { TAKE } = require('../pkg/t\\x61ke'); ${RUN_JOINED}`)],
+  ['an escape after `from`', SOURCE, caller(`import { TAKE } from '../pkg/t\\u0061ke'; ${RUN}`)],
+  ['an escape in its name', LUA, caller(`import TAKE from '../lua/r\\x61te-take.lua'; ${RUN}`)],
   ['a constant', SOURCE, caller(`const path = '../pkg/take'; const { TAKE } = require(path); ${RUN}`)],
   ['a joined specifier', SOURCE, caller(`const { TAKE } = require('../pkg/' + 'take'); ${RUN_JOINED}`)],
   [
@@ -292,3 +294,29 @@ it.each(Object.entries(SETUPS))(
     expect(affectedCount).toBeGreaterThan(10);
   },
 );
+
+it.each([
+  ['behind a symbolic link', '.store/shared.lua', 'linked/shared.lua', '../linked/shared.lua'],
+  ['behind a link and an alias', '.store/shared.lua', 'linked/shared.lua', '@/linked/shared.lua'],
+  ['outside the project', '../shared.lua', '../shared.lua', '../../shared.lua'],
+])('checks an imported script %s in a run over the whole project', async (_, path, shown, specifier) => {
+  createProject({
+    [path]: "return redis.call('SETT', KEYS[1])",
+    ...caller(`import take from '${specifier}';`),
+  });
+  const expected = await lint(shown);
+  expect(expected).toEqual([expect.stringContaining('unknown-command')]);
+  expect(await lint('.', shown)).toEqual(expected);
+});
+
+it("reports a script once if it is imported through a link, and leaves an installed package's alone", async () => {
+  const broken = "return redis.call('SETT', KEYS[1])";
+  createProject({
+    'pkg/take/own.lua': broken,
+    'node_modules/other/theirs.lua': broken,
+    ...caller(
+      "import a from '../node_modules/workspace/own.lua'; import b from '../node_modules/other/theirs.lua';",
+    ),
+  });
+  expect((await lintProject()).diagnostics.map(({ file }) => file)).toEqual(['pkg/take/own.lua']);
+});

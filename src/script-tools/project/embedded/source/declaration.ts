@@ -1,5 +1,6 @@
 /** Finds the declarations, imports and exports of a source file, and the token where each declared value starts. */
 import { findLastAtOrBefore } from './file-position.ts';
+import { decodeEscapes } from './string-literal.ts';
 import type { Token } from './token.ts';
 
 /** A position in a list of tokens. */
@@ -250,10 +251,12 @@ class DeclarationReader implements Declarations {
     return this.#tokenText(index) === 'from' ? this.#stringContents(index + 1) : undefined;
   }
 
-  /** Returns the contents of a string token. Escapes are not decoded, because module specifiers don't contain any. */
+  /** Returns the contents of a string token. */
   #stringContents(index: number): string | undefined {
     const token = this.#tokens[index];
-    return token?.kind === 'string' ? this.#source.slice(token.start + 1, token.end - 1) : undefined;
+    return token?.kind === 'string'
+      ? decodeEscapes(this.#source.slice(token.start + 1, token.end - 1))
+      : undefined;
   }
 
   #readImport(i: number): void {

@@ -3,6 +3,7 @@
  * match comments and strings, so they may report too much, but they must never miss an import that the evaluator follows.
  */
 import { basename, dirname, resolve } from 'node:path';
+import { decodeEscapes } from './string-literal.ts';
 
 /** A space or a line comment. */
 const GAP_ITEM = String.raw`(?:\s|//.*$)`;
@@ -19,7 +20,7 @@ const COMPUTED_IMPORT_PATTERN =
 
 /** Returns the strings after `from`, `import` and `require`, and other strings that look like paths, such as `'./take.js'`. */
 export function listSpecifiers(source: string): readonly string[] {
-  return Array.from(source.matchAll(SPECIFIER_PATTERN), (match) => match[2]!);
+  return Array.from(source.matchAll(SPECIFIER_PATTERN), (match) => decodeEscapes(match[2]!));
 }
 
 /** Whether `import()` or `require()` may get anything but a plain string, and so load a file that `listSpecifiers` doesn't name. */

@@ -1,5 +1,5 @@
 /** Decodes the escape sequences and line endings of a string literal. */
-import type { SourceFile } from './file-position.ts';
+import { SourceFile } from './file-position.ts';
 import type { ConstantFragment } from './fragment.ts';
 
 const ESCAPE_PATTERN =
@@ -42,6 +42,13 @@ export function decodeStringLiteral(
     start: offsets[0] ?? end,
     characterOffsets: [...offsets, end],
   };
+}
+
+/** Decodes the contents of a string literal whose positions don't matter, such as a module specifier. */
+export function decodeEscapes(raw: string): string {
+  return raw.includes('\\')
+    ? decodeStringLiteral(new SourceFile('', raw), { start: 0, end: raw.length }, false).value
+    : raw;
 }
 
 /** Decodes one character or escape sequence, and returns its value and its length in the source. */

@@ -74,12 +74,24 @@ export function listItemStarts(
  * Returns -1 if there is none among the previous `maxTokens` tokens.
  */
 export function findEnclosingBracket(tokens: readonly Token[], index: number, maxTokens = index): number {
-  for (let open = index - 1; open >= Math.max(0, index - maxTokens); open--) {
-    const text = textOf(tokens[open]);
-    if ((text === '(' || text === '[' || text === '{') && indexAfterClosingBracket(tokens, open) > index)
-      return open;
+  if (!enclosingBrackets.has(tokens)) enclosingBrackets.set(tokens, indexEnclosingBrackets(tokens));
+  const open = enclosingBrackets.get(tokens)?.[index] ?? -1;
+  return open >= index - maxTokens ? open : -1;
+}
+
+/** Searching backwards from each token would take quadratic time in a large file. */
+const enclosingBrackets = new WeakMap<readonly Token[], Int32Array>();
+
+function indexEnclosingBrackets(tokens: readonly Token[]): Int32Array {
+  const enclosing = new Int32Array(tokens.length);
+  let open = -1;
+  for (const [index, token] of tokens.entries()) {
+    while (open >= 0 && indexAfterClosingBracket(tokens, open) <= index) open = enclosing[open]!;
+    enclosing[index] = open;
+    const text = textOf(token);
+    if (text === '(' || text === '[' || text === '{') open = index;
   }
-  return -1;
+  return enclosing;
 }
 
 /**
