@@ -1,6 +1,7 @@
 /** The drop-in's `Redlock` class, with the methods of redlock 5 and redlock 4. */
 
 import { EventEmitter } from 'node:events';
+import { type Duration, toMs } from '../../base/input/duration.ts';
 import { RealWorld } from '../../base/world.ts';
 import type { LockClient } from '../../client/lock/to-instance.ts';
 import { type LockView, viewHeldLock } from '../redlock/hold/lock-view.ts';
@@ -88,7 +89,7 @@ export class Redlock extends EventEmitter {
   /** With a string, this works like {@link Redlock.lock}. */
   acquire<Name extends string, Old extends locks.Lock4 = locks.Lock4>(
     resource: Name,
-    ttl: number,
+    ttl: Duration,
   ): Promise<Old>;
   /**
    * Acquires a lock on all resources or none.
@@ -97,28 +98,34 @@ export class Redlock extends EventEmitter {
    * @throws {@link ExecutionError} if the retries are used up.
    * @throws RangeError if `duration` is above `maxTtlMs`.
    */
-  acquire(resources: readonly string[], duration: number, settings?: Settings): Promise<locks.Lock>;
-  acquire(resources: string | readonly string[], duration: number, settings?: Settings): Promise<locks.Lock> {
+  acquire(resources: readonly string[], duration: Duration, settings?: Settings): Promise<locks.Lock>;
+  acquire(
+    resources: string | readonly string[],
+    duration: Duration,
+    settings?: Settings,
+  ): Promise<locks.Lock> {
     // This is how redlock 4 is called.
     if (typeof settings === 'function') return this.lock(resources, duration, settings) as Promise<never>;
     if (typeof resources === 'string')
       return this.lockWithOptions(resources, duration, settings ?? {}) as Promise<never>;
-    return startOperation(this, resources, settings, (operation) => operation.acquire(duration, settings));
+    return startOperation(this, resources, settings, (operation) =>
+      operation.acquire(toMs('duration', duration), settings),
+    );
   }
 
   /** Extends a lock of redlock 4, and returns the same lock. */
-  extend<Old extends locks.Lock4>(lock: Old, ttl: number): Promise<Old>;
+  extend<Old extends locks.Lock4>(lock: Old, ttl: Duration): Promise<Old>;
   /**
    * Extends a lock to `duration` from now, and returns its replacement. A lock is never shortened.
    *
    * @throws {@link ExecutionError} if you no longer hold the lock, or the retries are used up.
    * @throws RangeError if `duration` is above `maxTtlMs`.
    */
-  extend(existing: locks.Lock, duration: number, settings?: Settings): Promise<locks.Lock>;
-  extend(existing: locks.Lock | locks.Lock4, duration: number, settings?: Settings): Promise<unknown> {
+  extend(existing: locks.Lock, duration: Duration, settings?: Settings): Promise<locks.Lock>;
+  extend(existing: locks.Lock | locks.Lock4, duration: Duration, settings?: Settings): Promise<unknown> {
     if (locks.isLock4(existing)) return locks.extendLock4(this, existing, duration, settings);
     return startOperation(this, existing.resources, settings ?? existing.settings, (operation) =>
-      operation.extend(existing, duration),
+      operation.extend(existing, toMs('duration', duration)),
     );
   }
 
@@ -144,25 +151,26 @@ export class Redlock extends EventEmitter {
    */
   using<T>(
     resources: readonly string[],
-    duration: number,
+    duration: Duration,
     settings: Settings,
     callback?: UsingCallback<T>,
   ): Promise<T>;
-  using<T>(resources: readonly string[], duration: number, callback: UsingCallback<T>): Promise<T>;
+  using<T>(resources: readonly string[], duration: Duration, callback: UsingCallback<T>): Promise<T>;
   async using<T>(
     resources: readonly string[],
-    duration: number,
+    duration: Duration,
     settingsOrCallback: Settings | UsingCallback<T> | undefined,
     optionalCallback?: UsingCallback<T>,
   ): Promise<T> {
-    checkDuration(duration);
+    const ttlMs = toMs('duration', duration);
+    checkDuration(ttlMs);
     const settings = withSettings(
       this.settings,
       typeof settingsOrCallback === 'function' ? undefined : settingsOrCallback,
     );
     const callback = optionalCallback ?? settingsOrCallback;
     if (typeof callback !== 'function') throw new Error('INVARIANT: routine is not a function.');
-    if (settings.automaticExtensionThreshold > duration - MIN_TIME_BEFORE_EXTENSION_MS)
+    if (settings.automaticExtensionThreshold > ttlMs - MIN_TIME_BEFORE_EXTENSION_MS)
       throw new Error(
         'A lock `duration` must be at least 100ms greater than the `automaticExtensionThreshold` setting.',
       );
@@ -172,7 +180,7 @@ export class Redlock extends EventEmitter {
     };
     const held = context.lock[locks.ACQUIRED_STATE_KEY]?.heldLock;
     const world = held?.context.settings.world ?? new RealWorld();
-    const renewal = new Renewal(context, world, duration, settings.automaticExtensionThreshold);
+    const renewal = new Renewal(context, world, ttlMs, settings.automaticExtensionThreshold);
     let result: T;
     try {
       result = await callback(renewal.signal, context);
@@ -213,7 +221,7 @@ export class Redlock extends EventEmitter {
    */
   lock(
     resource: string | readonly string[],
-    ttl: number,
+    ttl: Duration,
     callback?: locks.Callback<locks.Lock4>,
   ): Promise<locks.Lock4> {
     return this.lockWithOptions(resource, ttl, {}, callback);
@@ -222,13 +230,13 @@ export class Redlock extends EventEmitter {
   /** Like {@link Redlock.lock}, with settings for this call. */
   lockWithOptions(
     resource: string | readonly string[],
-    ttl: number,
+    ttl: Duration,
     options: Settings,
     callback?: locks.Callback<locks.Lock4>,
   ): Promise<locks.Lock4> {
     const acquired = locks.asLockError(
       startOperation(this, [resource].flat(), options, (operation) =>
-        operation.acquire(Number(ttl), options),
+        operation.acquire(Number(toMs('ttl', ttl)), options),
       ),
       (attempts) => `Exceeded ${Math.max(attempts - 1, 0)} attempts to lock the resource "${resource}".`,
     );

@@ -1,6 +1,7 @@
 /** The `Lock` classes of redlock 5 and 4, as handles on a lock of tidelock. */
 
 import type { EventEmitter } from 'node:events';
+import { type Duration, toMs } from '../../base/input/duration.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import { LOCK_VIEW, type LockView } from '../redlock/hold/lock-view.ts';
 import {
@@ -22,8 +23,8 @@ export const VIEW_LOCK_KEY = Symbol('viewLock');
 export interface LockOwner extends EventEmitter {
   readonly clients: Set<Client>;
   readonly settings: FullSettings;
-  acquire(resources: readonly string[], duration: number, settings?: Settings): Promise<Lock>;
-  extend(existing: Lock, duration: number, settings?: Settings): Promise<Lock>;
+  acquire(resources: readonly string[], duration: Duration, settings?: Settings): Promise<Lock>;
+  extend(existing: Lock, duration: Duration, settings?: Settings): Promise<Lock>;
   release(lock: Lock, settings?: Settings): Promise<ExecutionResult>;
   unlock(lock: Lock | Lock4, callback?: Callback<void>): Promise<void>;
   /** @internal */
@@ -122,7 +123,7 @@ export class Lock {
    * @throws {@link ExecutionError} if you no longer hold it.
    * @throws RangeError if `duration` is above `maxTtlMs`.
    */
-  extend(duration: number): Promise<Lock> {
+  extend(duration: Duration): Promise<Lock> {
     return this.redlock.extend(this, duration);
   }
 
@@ -227,7 +228,7 @@ export class Lock4 {
    * @throws {@link LockError} if you no longer hold it.
    * @throws RangeError if `ttl` is above `maxTtlMs`.
    */
-  extend(ttl: number, callback?: Callback<Lock4>): Promise<Lock4> {
+  extend(ttl: Duration, callback?: Callback<Lock4>): Promise<Lock4> {
     return extendLock4(this.redlock, this, ttl, callback);
   }
 }
@@ -251,12 +252,19 @@ export function unwrapLock4(redlock: LockOwner, { lock, resource, value, expirat
 }
 
 /** Extends a lock of redlock 4 in place. */
-export function extendLock4(redlock: LockOwner, old: Lock4, ttl: number, callback: unknown): Promise<Lock4> {
+export function extendLock4(
+  redlock: LockOwner,
+  old: Lock4,
+  ttl: Duration,
+  callback: unknown,
+): Promise<Lock4> {
   const name = `resource "${old.resource}"`;
-  const extended = asLockError(redlock.extend(unwrapLock4(redlock, old), Number(ttl)), (attempts) =>
-    attempts === 0
-      ? `Cannot extend lock on ${name} because the lock has already expired.`
-      : `Exceeded ${attempts - 1} attempts to lock the ${name}.`,
+  const extended = asLockError(
+    redlock.extend(unwrapLock4(redlock, old), Number(toMs('ttl', ttl))),
+    (attempts) =>
+      attempts === 0
+        ? `Cannot extend lock on ${name} because the lock has already expired.`
+        : `Exceeded ${attempts - 1} attempts to lock the ${name}.`,
   );
   const replace = (lock: Lock) => Object.assign(old, { lock, expiration: lock.expiration });
   return withCallback(extended.then(replace), callback);

@@ -2,6 +2,7 @@
 
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
 import { isQuorum } from './core/quorum.ts';
+import { findAbortedWait } from './failure/aborted-wait.ts';
 import { type BlockingHolder, describeBlockingHolder } from './failure/blocking-holder.ts';
 import { describeVote } from './failure/describe-vote.ts';
 import { findSetupConflict } from './failure/setup-conflict.ts';
@@ -59,6 +60,30 @@ export class LockUnavailable extends Error {
    */
   readonly holder: BlockingHolder | undefined;
 
+  /**
+   * Finds out why a call didn't get its lock, also if your `signal` ended the wait. Such a call rejects with the signal's own
+   * reason, such as a `TimeoutError`, which doesn't say whether a holder, an outage or a grace period was in the way.
+   *
+   * @param error The error that you caught. If the signal's reason isn't an object, pass the signal.
+   * @param resource The name of the lock. Pass it if several lock calls share the signal or its reason.
+   * @returns `error` itself if it is a `LockUnavailable`, or one that describes the wait that it ended. Otherwise `undefined`,
+   * also if the signal aborted before the call or after the lock was acquired.
+   * @example
+   * ```ts
+   * try {
+   *   await locks.using('orders:42', { signal: AbortSignal.timeout(1_000) }, checkOut);
+   * } catch (error) {
+   *   const refusal = LockUnavailable.from(error);
+   *   if (refusal === undefined) throw error;
+   *   res.sendStatus(refusal.isContention ? 409 : 503);
+   * }
+   * ```
+   */
+  static from(error: unknown, resource?: string): LockUnavailable | undefined {
+    const found = error instanceof LockUnavailable ? error : findAbortedWait(error, resource);
+    return found instanceof LockUnavailable ? found : undefined;
+  }
+
   constructor(evidence: {
     readonly resources: readonly string[];
     readonly reason: UnavailableReason;
@@ -73,14 +98,14 @@ export class LockUnavailable extends Error {
     /** @internal */
     readonly isClosing?: boolean;
     /** Sentences to append to the message, which say what to do. */
-    readonly advice?: readonly string[];
+    readonly advice?: readonly string[] | undefined;
     /** The servers that a new quorum is still waiting for, each with its error. */
-    readonly missing?: readonly string[];
+    readonly missing?: readonly string[] | undefined;
     /**
      * The verb for the operation that failed.
      * @defaultValue `'acquire'`
      */
-    readonly action?: string;
+    readonly action?: string | undefined;
   }) {
     const isContention = isContended(evidence);
     const cause = isContention ? undefined : evidence.verdicts.map(causeOf).find(Boolean);
@@ -117,7 +142,7 @@ export class LockUnavailable extends Error {
 export type LossReason = 'expired' | 'lost' | 'released';
 
 /**
- * Thrown when you use a lock that you no longer hold, and by `using` if the release finds a later holder. It is also the `reason` of `lock.signal`.
+ * Thrown when you use a lock that you no longer hold, and by `using` and `await using` if the release finds a later holder. It is also the `reason` of `lock.signal`.
  *
  * Unless `reason` is `'released'`, another process may have acquired the lock while you were still working.
  *
@@ -148,7 +173,7 @@ export class LockLost extends Error {
     readonly resources: readonly string[];
     readonly reason: LossReason;
     readonly atMs: number;
-    readonly verdicts?: readonly Verdict[];
+    readonly verdicts?: readonly Verdict[] | undefined;
     /** Replaces the default wording for the reason in the message. */
     readonly detail?: string | undefined;
   }) {
@@ -177,7 +202,7 @@ interface Refusal {
   readonly isSplit?: boolean;
   readonly pausedMs?: number;
   readonly isClosing?: boolean;
-  readonly action?: string;
+  readonly action?: string | undefined;
 }
 
 /**

@@ -1,4 +1,5 @@
 /** The numbers that a client's options imply, worked out from the manual instead of by the client's code. */
+import { toMs } from '../../../src/base/input/duration.ts';
 import type { RedlockOptions } from '../../../src/redlock.ts';
 
 export interface Rules {
@@ -19,7 +20,8 @@ export function rulesOf(
   servers: number,
   { options, overlapMs = 15_000 }: { readonly options: RedlockOptions; readonly overlapMs?: number },
 ): Rules {
-  const { clockRateBound: rateBound = 0.005, maxTtlMs: protectedTtlMs = 10_000 } = options;
+  const { clockRateBound: rateBound = 0.005 } = options;
+  const protectedTtlMs = toMs('maxTtlMs', options.maxTtlMs ?? 10_000);
   const { restart = 'record', quarantineNewServers = restart !== 'nothing' } = options;
   return {
     servers,

@@ -1,5 +1,6 @@
 /** Defines `Lock`, the handle that users get for a held lock. */
 
+import type { Duration } from '../../../base/input/duration.ts';
 import { LockLost, type Verdict } from '../error.ts';
 import { abandonedCallbacks } from '../hold/abandoned-callbacks.ts';
 import { type ExtendOptions, extendLock } from '../hold/extension.ts';
@@ -9,6 +10,7 @@ import type { NestedTurn } from '../hold/nested-turns.ts';
 import type { Release } from '../hold/release.ts';
 import { lockScopes } from '../hold/scope.ts';
 import { formatTicket } from '../hold/ticket.ts';
+import { ensureHeldAtEnd, findLossAtRelease, isUnconfirmed } from '../hold/work-end.ts';
 import { normalizeExtendOptions } from './option-check.ts';
 
 interface Nesting {
@@ -25,7 +27,7 @@ interface Nesting {
  *
  * @example
  * ```ts
- * await using lock = await locks.acquire('orders:42'); // released at the end of the block
+ * await using lock = await locks.acquire('orders:42', { renew: true }); // released at the end of the block
  * await fetch(url, { signal: lock.signal });
  * lock.ensureValid(); // throws LockLost if the lock has expired meanwhile
  * ```
@@ -150,7 +152,7 @@ export class Lock {
    * Extends the lock. Its fencing token stays the same. Inside `using`, tidelock does this for you.
    * A lock is never shortened: if it has more time left than the new TTL, it keeps that time.
    *
-   * @param options Options, or a number, which is the new TTL in milliseconds.
+   * @param options Options, or the new TTL.
    * @returns The new `remainingMs`.
    * @throws {@link LockLost} if the lock has expired or was released, or Redis no longer has it.
    * @throws {@link LockUnavailable} if too few servers reply in time. You keep the lock until its previous deadline.
@@ -162,7 +164,7 @@ export class Lock {
    * }
    * ```
    */
-  async extend(options: ExtendOptions | number = {}): Promise<number> {
+  async extend(options: ExtendOptions | Duration = {}): Promise<number> {
     const known = normalizeExtendOptions(options);
     // A lock that is merely unconfirmed isn't given up here, because the extension confirms it.
     if (this.#nestedRelease !== undefined || this.#heldLock.doubt !== undefined) this.ensureValid();
@@ -182,10 +184,14 @@ export class Lock {
    * ```
    */
   release(): Promise<Release> {
+    if (this.#nesting === undefined) this.#heldLock.warnsOfTakeover = true;
+    return this.#release();
+  }
+
+  #release(): Promise<Release> {
     this.#wasReleaseCalled = true;
     if (this.#nesting === undefined) {
       const held = this.#heldLock;
-      held.warnsOfTakeover = true;
       return held.state === 'abandoned' ? this.#releaseAfterNestedWork() : held.release();
     }
     this.#nesting.leave();
@@ -199,7 +205,7 @@ export class Lock {
    * Afterwards you no longer hold the lock. Neither `release()` nor the end of `using` removes it from Redis, and it
    * expires unless it is adopted.
    *
-   * @param options Options, or a number, which is how long the lock waits to be adopted, in milliseconds. By default
+   * @param options Options, or how long the lock waits to be adopted. By default
    * that is the lock's TTL, counted from now. A lock is never shortened, so it waits longer if it has more time left.
    * @returns A ticket to pass to {@link Redlock.adopt}.
    * @throws {@link LockLost} if you no longer hold the lock.
@@ -211,7 +217,7 @@ export class Lock {
    * await queue.add('export', { ticket: await lock.transfer({ ttlMs: 60_000 }) });
    * ```
    */
-  async transfer(options: ExtendOptions | number = {}): Promise<string> {
+  async transfer(options: ExtendOptions | Duration = {}): Promise<string> {
     if (this.isNested)
       throw new RangeError('a reentrant lock can only be transferred by the call that acquired it');
     const known = normalizeExtendOptions(options);
@@ -225,9 +231,26 @@ export class Lock {
     return formatTicket({ prefix, resources, value, token, ttlMs: held.grant.lease.ttlMs, slot });
   }
 
-  /** Calls {@link Lock.release}, for `await using`. */
+  /**
+   * Releases the lock at the end of an `await using` block. Acquire it with `renew: true`, or it expires after its TTL.
+   *
+   * @throws {@link LockLost} if the block has outlasted the lock, or the release finds a later holder, as with {@link Redlock.using}.
+   * If your block throws too, JavaScript wraps both in a `SuppressedError`. It never throws once you have released or transferred the lock.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.release();
+    if (this.isGivenUp) return void (await this.release());
+    const held = this.#heldLock;
+    // `close()` doesn't wait for a block as it does for a callback, so only Redis can tell whether the block was in time.
+    const isAbandoned = held.state === 'abandoned' && !this.isNested && held.doubt === undefined;
+    const wasUnconfirmed = isAbandoned || isUnconfirmed(held);
+    let release: Release;
+    try {
+      if (!isAbandoned) ensureHeldAtEnd(this);
+    } finally {
+      release = await this.#release();
+    }
+    const loss = findLossAtRelease(held, release, wasUnconfirmed);
+    if (loss !== undefined) throw loss;
   }
 
   /** @internal */

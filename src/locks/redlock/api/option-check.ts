@@ -1,8 +1,10 @@
 /**
  * Parses the arguments of the lock calls, and checks their option names; option.ts checks the values. For an unknown
- * name, the error suggests the right one. As in other libraries, a number is accepted as the TTL.
+ * name, the error suggests the right one. As in other libraries, a length of time is accepted as the TTL.
  */
-import { checkBooleans } from '../../../base/input/option-value.ts';
+
+import { type Duration, isDuration, toMs } from '../../../base/input/duration.ts';
+import { checkBooleans, checkInteger } from '../../../base/input/option-value.ts';
 import { isPlainObject } from '../../../base/input/value-kind.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { FaultBudget } from '../core/quorum.ts';
@@ -12,8 +14,10 @@ import {
   DEFAULT_OPTION_NAMES,
   LOCK_OPTION_NAMES,
   type LockOptions,
+  MAX_DURATION_MS,
   type RedlockOptions,
 } from '../option.ts';
+import type { CloseOptions, CloseTerms } from '../shutdown/shutdown.ts';
 
 const EXTEND_OPTION_NAMES = optionNames<ExtendOptions>({ ttlMs: true, minValidityMs: true, signal: true });
 const REDLOCK_OPTION_NAMES = [
@@ -101,9 +105,8 @@ export function checkRedlockOptions(options: RedlockOptions): RedlockOptions {
  * @throws TypeError for an unknown option
  */
 export function parseLockArguments(call: LockCall, args: readonly unknown[]): LockOptions {
-  const first = args[0] as LockOptions | number | undefined;
-  const isTtl = typeof first === 'number';
-  let options = isTtl
+  const first = args[0] as LockOptions | Duration | undefined;
+  let options = isDuration(first)
     ? { ttlMs: first }
     : first === undefined
       ? {}
@@ -115,11 +118,12 @@ export function parseLockArguments(call: LockCall, args: readonly unknown[]): Lo
 /** Adds the options of a later argument. @throws TypeError if it isn't an object, or contradicts an earlier one */
 function addOptions(call: LockCall, options: LockOptions, more: unknown): LockOptions {
   if (more === undefined || more === null) return options;
-  if (typeof more !== 'object') {
+  if (typeof more !== 'object' || isDuration(more)) {
     const instead = typeof more === 'function' ? call.callWithCallback : undefined;
     const advice =
       instead === undefined ? 'pass a TTL, options, or both' : `use ${instead} to run a callback`;
-    throw new TypeError(`${call.name} got an extra ${typeof more} argument: ${advice}`);
+    const kind = typeof more === 'object' ? 'duration' : typeof more;
+    throw new TypeError(`${call.name} got an extra ${kind} argument: ${advice}`);
   }
   const merged: Record<string, unknown> = { ...checkOptionNames(more, LOCK_OPTION_NAMES, 'a lock') };
   for (const name in options) {
@@ -136,7 +140,7 @@ function addOptions(call: LockCall, options: LockOptions, more: unknown): LockOp
 export function checkApplicableOptions(call: LockCall, options: LockOptions): LockOptions {
   const { name, waitingCall, nonRenewingCall } = call;
   // `retry` does apply: it sets the delay before the attempt that follows a split vote.
-  if (waitingCall !== undefined && options.waitMs)
+  if (waitingCall !== undefined && toMs('waitMs', options.waitMs))
     throw new TypeError(
       `${name} never waits for a lock that is taken, so remove waitMs. ` +
         `To wait, use ${waitingCall}, and catch the LockUnavailable error whose isContention is true.`,
@@ -149,10 +153,19 @@ export function checkApplicableOptions(call: LockCall, options: LockOptions): Lo
 }
 
 /** Checks the options of `close`. It may be used as an event listener, so a signal's name or an event is no mistake. */
-export function checkCloseOptions(options: unknown): void {
-  if (!isPlainObject(options) && !(typeof options === 'number' && options > 0)) return;
-  checkOptions(options, ['drainMs', 'timeoutMs', 'waitForLocks'], { ownerName: 'close' });
-  checkBooleans({ waitForLocks: Object(options).waitForLocks });
+export function parseCloseOptions(options: CloseOptions | undefined): CloseTerms {
+  const { drainMs, timeoutMs, waitForLocks } = options ?? {};
+  if (isPlainObject(options) || (isDuration(options) && toMs('timeoutMs', options) > 0)) {
+    checkOptions(options, ['drainMs', 'timeoutMs', 'waitForLocks'], { ownerName: 'close' });
+    checkBooleans({ waitForLocks });
+  }
+  const parseLimit = (name: string, given: Duration | undefined) =>
+    given === undefined ? undefined : checkInteger(name, toMs(name, given), 0, MAX_DURATION_MS);
+  return {
+    drainMs: parseLimit('drainMs', drainMs),
+    timeoutMs: parseLimit('timeoutMs', timeoutMs),
+    waitForLocks: waitForLocks === true,
+  };
 }
 
 /** @throws TypeError for an option that isn't in `names` */
@@ -167,10 +180,8 @@ export function assertKnownOptionNames<Options extends object>(
 }
 
 /** Normalises the options of an extension, which may be an object or a TTL. */
-export function normalizeExtendOptions(given: ExtendOptions | number = {}): ExtendOptions {
-  return typeof given === 'number'
-    ? { ttlMs: given }
-    : checkOptionNames(given, EXTEND_OPTION_NAMES, 'an extension');
+export function normalizeExtendOptions(given: ExtendOptions | Duration = {}): ExtendOptions {
+  return isDuration(given) ? { ttlMs: given } : checkOptionNames(given, EXTEND_OPTION_NAMES, 'an extension');
 }
 
 /** The fast path of the name checks, which allocates nothing. */
@@ -184,13 +195,7 @@ function checkOptionNames<Options extends object>(
   names: readonly string[],
   ownerName: string,
 ): Options {
-  if (
-    typeof options === 'object' &&
-    options !== null &&
-    hasOnlyNames(options, names) &&
-    !('retry' in options)
-  )
-    return options;
+  if (isPlainObject(options) && hasOnlyNames(options, names) && !('retry' in options)) return options;
   checkOptions(options, names, { ownerName, aliases: OPTION_ALIASES });
   const { retry } = Object(options) as LockOptions;
   if (typeof retry !== 'function') checkOptions(retry, BACKOFF_OPTION_NAMES, { ownerName: 'retry' });

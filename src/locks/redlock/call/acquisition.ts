@@ -51,6 +51,7 @@ export async function acquire(caller: Caller, kind: LockKind, lost?: RoundRunner
     }
     return acquired;
   } catch (error) {
+    caller.explainAbort(() => kind.inferBlocker());
     caller.reportRefusal(error);
     throw error;
   } finally {
@@ -71,6 +72,9 @@ async function attempt(caller: Caller, kind: LockKind, lost?: RoundRunner): Prom
         cancellation,
         runner,
       );
+    // A round that the signal has cut short looks like an outage. Unless it took most of the wait, earlier replies say more.
+    if (!runner.isWon && cancellation.isCancelled && runner.tookMs < caller.waitedMs / 2)
+      caller.explainAbort(() => kind.inferBlocker());
     caller.recordRound(runner);
     if (runner.isWon) return runner;
     cancellation.throwIfCancelled();

@@ -1,4 +1,5 @@
 /** Runs a user's callback under a lock, and reports a loss of the lock together with the callback's own error. */
+
 import { isError } from '../../../base/error.ts';
 import type { Timer } from '../../../base/world.ts';
 import type { Lock } from '../api/lock.ts';
@@ -6,6 +7,7 @@ import { walkCauseChain } from '../failure/cause-chain.ts';
 import { nestedScopes } from '../hold/nested-turns.ts';
 import { lockScopes } from '../hold/scope.ts';
 import { LOCK_LOSS_GRACE_MS } from '../hold/supervisor.ts';
+import { ensureHeldAtEnd } from '../hold/work-end.ts';
 
 /** A function that runs while you hold a lock. Watch `lock.signal` to stop if the lock is lost. */
 export type LockCallback<T> = (lock: Lock) => Promise<T> | T;
@@ -36,9 +38,7 @@ export function runWhileHeld<T>(lock: Lock, callback: (lock: Lock) => Promise<T>
     };
     const onResult = (result: T) => {
       try {
-        // If the holder hasn't asked, the release decides about a lock that is merely unconfirmed.
-        if (held.state !== 'transferred')
-          (lock.isNested || held.doubt !== undefined ? lock : held).ensureValid();
+        ensureHeldAtEnd(lock);
         resolve(result);
       } catch (loss) {
         reject(loss);

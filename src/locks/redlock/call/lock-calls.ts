@@ -9,6 +9,7 @@
 import type { Lock } from '../api/lock.ts';
 import type { Release } from '../hold/release.ts';
 import { startRenewal } from '../hold/renewal.ts';
+import { findLossAtRelease, isUnconfirmed } from '../hold/work-end.ts';
 import { type LockOptions, replyTimeoutMs } from '../option.ts';
 import { acquireRequest } from '../script/acquire.ts';
 import type { RunningWork } from '../shutdown/running-work.ts';
@@ -16,6 +17,7 @@ import type { Shutdown } from '../shutdown/shutdown.ts';
 import { traceAcquisition } from '../telemetry/acquisition-span.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 import { type RoundCollaborators, RoundRunner } from '../voting/round-runner.ts';
+import { inferBlocker } from '../wait/blocker.ts';
 import { Caller, type SharedServices } from '../wait/caller.ts';
 import { LocalQueue, NO_TURN, type Turn } from '../wait/local-queue.ts';
 import { inboxChannelOf } from '../wait/queue-entry.ts';
@@ -94,7 +96,11 @@ export class LockCalls {
     throttle
       .whenEntered(cancellation, hasChosenWaitMs ? waitMs : undefined)
       .then(start)
-      .catch((error: unknown) => resolve(Promise.reject(error)))
+      .catch((error: unknown) => {
+        const caller = new Caller(this.#services, delayed, delayed.calledAtMs);
+        caller.explainAbort(() => inferBlocker(caller, undefined));
+        resolve(Promise.reject(error));
+      })
       .then(() => {
         throttle.leave();
         this.#work.removeAcquisition();
@@ -183,8 +189,7 @@ export class LockCalls {
       outcome = { error };
     }
     stopRenewal?.();
-    // A TTL above the grace period only protects the lock while Redis keeps confirming it, so the release must find it.
-    const isUnconfirmed = held.state === 'held' && held.trustedMs < 1;
+    const wasUnconfirmed = isUnconfirmed(held);
     let release: Release | undefined;
     try {
       // The release ends the deadline, and then sends `unlockRequest`, or `releaseRequest` unless the lock is uncontended and new.
@@ -193,11 +198,7 @@ export class LockCalls {
     } finally {
       this.#work.removeCallback(running);
     }
-    // A lock can be lost within its deadline, as in a failover.
-    const lossAtRelease =
-      release?.wasHeld === false
-        ? (held.takeover ?? (isUnconfirmed ? held.lossRecord?.loss : undefined))
-        : undefined;
+    const lossAtRelease = findLossAtRelease(held, release, wasUnconfirmed);
     if ('error' in outcome) {
       if (lossAtRelease !== undefined) addCause(outcome.error, lossAtRelease);
       throw outcome.error;

@@ -8,5 +8,5 @@ import type { Vote } from '../core/vote.ts';
 export type Verdict = {
   readonly instance: string;
   /** The connection's error, if the server didn't reply and the client knows why. */
-  readonly connectionError?: Error;
+  readonly connectionError?: Error | undefined;
 } & (Vote | { readonly kind: 'unanswered' });

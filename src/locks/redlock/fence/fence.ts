@@ -66,7 +66,7 @@ export class StaleToken extends Error {
     readonly resource: string;
     readonly token: number;
     readonly highest: number | undefined;
-    readonly reason?: StaleReason;
+    readonly reason?: StaleReason | undefined;
     /** Why a token is stale, or how to reset a foreign one. @internal */
     readonly detail?: string;
   }) {

@@ -18,7 +18,7 @@ export interface InspectOptions {
    * Selects one permit of a semaphore, numbered from 0. Without it, `inspect` reports the holders of all permits, and
    * `forceRelease` removes the mutex or the permit that has the token.
    */
-  readonly slot?: number;
+  readonly slot?: number | undefined;
 }
 
 /** Options for {@link Redlock.forceRelease}. */

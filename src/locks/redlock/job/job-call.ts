@@ -2,9 +2,12 @@
  * The loop of one `runOnce` call, which takes turns under the job's lock until it has a result. Without `retries`, it only
  * loops through an outage. With them it queues for the lock, and so learns at once when an attempt ends or its lock expires.
  */
+
 import { isError, tryOrUndefined } from '../../../base/error.ts';
+import { toMs } from '../../../base/input/duration.ts';
 import { withLockScope } from '../call/callback.ts';
 import { isContentionError, LockLost, LockUnavailable } from '../error.ts';
+import { findAbortedWait, recordAbortedWait } from '../failure/aborted-wait.ts';
 import { isUnsupported, pauseLeftMs } from '../failure/advice.ts';
 import { type LockOptions, MAX_DURATION_MS } from '../option.ts';
 import { sleep } from '../scheduling/sleep.ts';
@@ -35,7 +38,7 @@ export class JobCall<T> {
   constructor(job: Job<T>, options: LockOptions) {
     this.#job = job;
     this.#options = options;
-    this.#limitMs = options.waitMs ?? (job.retries > 0 ? job.periodMs : 0);
+    this.#limitMs = toMs('waitMs', options.waitMs) ?? (job.retries > 0 ? job.periodMs : 0);
     this.#waitsSinceMs = job.calledAtMs;
   }
 
@@ -52,6 +55,7 @@ export class JobCall<T> {
     try {
       return await this.#takeTurns(stop.signal);
     } finally {
+      recordAbortedWait(signal, [name], () => findAbortedWait(stop.signal));
       signal?.removeEventListener('abort', leave);
       locks.shutdown.standbyJobs.delete(leave);
     }
@@ -65,12 +69,17 @@ export class JobCall<T> {
       const waitMs = retries > 0 ? Math.min(Math.ceil(this.#leftMs), MAX_DURATION_MS) : 0;
       const options = { ...this.#options, waitMs, ...(signal && { signal }) };
       const take = withLockScope((lock) => turn.take(lock));
+      let refusal: LockUnavailable | undefined;
       const next = await locks.campaign(name, options, take, { isStandby: retries > 0 }).then(
         (outcome) => (outcome.ran ? outcome : this.#afterSkip(turn.state)),
-        (error: unknown) => this.#afterError(error, turn.state, turns),
+        (error: unknown) => {
+          refusal = LockUnavailable.from(error);
+          return this.#afterError(error, turn.state, turns);
+        },
       );
       if (typeof next !== 'number') return next;
       await sleep(settings.world, next, cancellations.forSignal(signal));
+      recordAbortedWait(signal, [name], () => refusal);
       if (signal?.aborted) throw this.#failure === undefined ? signal.reason : this.#failure.error;
     }
   }

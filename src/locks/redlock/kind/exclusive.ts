@@ -124,7 +124,11 @@ export class ExclusiveKind implements LockKind {
   findBlocker(): ReturnType<LockKind['findBlocker']> {
     const { caller, context } = this;
     const asksServers = caller.options.waitMs > 0 && this.needsHolderQuery && !areClientsClosed(context);
-    return (asksServers ? askForBlocker : inferBlocker)(caller, this.findLocalBlocker());
+    return asksServers ? askForBlocker(caller, this.findLocalBlocker()) : this.inferBlocker();
+  }
+
+  inferBlocker(): ReturnType<LockKind['inferBlocker']> {
+    return inferBlocker(this.caller, this.findLocalBlocker());
   }
 
   onFinished(acquired: RoundRunner | undefined): void {

@@ -1,4 +1,5 @@
 /** Closes a Redlock, in the phases that `Phase` lists. */
+import type { Duration } from '../../../base/input/duration.ts';
 import { LockUnavailable } from '../error.ts';
 import type { HeldLock } from '../hold/held-lock.ts';
 import { lockScopes } from '../hold/scope.ts';
@@ -15,17 +16,24 @@ export interface CloseOptions {
    * With this option, `close` also waits for the locks from `acquire`.
    * @defaultValue No draining: the signals abort at once
    */
-  readonly drainMs?: number;
+  readonly drainMs?: Duration | undefined;
   /**
    * How long running work has to stop after its signals have aborted, in milliseconds. Its locks are then left to expire.
    * @defaultValue `10_000`
    */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: Duration | undefined;
   /**
    * Also waits until you have released the locks from `acquire`, `tryAcquire` and `adopt`. Otherwise, those are
    * left to expire at once, unless you release them later. `drainMs` implies it.
    * @defaultValue `false`
    */
+  readonly waitForLocks?: boolean | undefined;
+}
+
+/** The options of `close`, once they have been checked. */
+export interface CloseTerms {
+  readonly drainMs?: number | undefined;
+  readonly timeoutMs?: number | undefined;
   readonly waitForLocks?: boolean;
 }
 
@@ -54,7 +62,7 @@ export class Shutdown {
   readonly #work: RunningWork;
   #phase: Phase = { kind: 'open' };
   /** The options of the first call of `close`. A call that hurries it can add `drainMs`. */
-  #options: CloseOptions = {};
+  #options: CloseTerms = {};
   #timeoutMs = DEFAULT_TIMEOUT_MS;
   #closed: Promise<void> | undefined;
   /** The locks that have ended since `close` was called. Their releases may still be on their way to the servers. */
@@ -102,7 +110,7 @@ export class Shutdown {
     if (this.#phase.kind !== 'open') this.#endedLocks.push(held);
   }
 
-  async close(options: CloseOptions): Promise<void> {
+  async close(options: CloseTerms): Promise<void> {
     if (this.#phase.kind === 'open') {
       this.#options = options;
       this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
@@ -117,7 +125,7 @@ export class Shutdown {
   }
 
   /** Applies the limits of a repeated call if they are shorter. Defaults don't count, so `await using` can't cut a drain short. */
-  #hurry({ drainMs, timeoutMs = Number.POSITIVE_INFINITY }: CloseOptions): void {
+  #hurry({ drainMs, timeoutMs = Number.POSITIVE_INFINITY }: CloseTerms): void {
     const phase = this.#phase;
     if (phase.kind === 'draining') {
       this.#timeoutMs = Math.min(this.#timeoutMs, timeoutMs);
@@ -130,7 +138,7 @@ export class Shutdown {
     phase.limit.shortenTo(totalMs);
   }
 
-  async #run({ drainMs }: CloseOptions): Promise<void> {
+  async #run({ drainMs }: CloseTerms): Promise<void> {
     if (drainMs !== undefined) await this.#drain(drainMs);
     const stopped = this.#stopWork();
     // Without work to wait for, the locks are given up before `close` returns its promise.

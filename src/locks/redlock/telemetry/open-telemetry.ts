@@ -24,11 +24,11 @@ export interface TelemetryTracer {
   startActiveSpan<T>(name: string, options: { attributes: Attributes }, run: (span: TelemetrySpan) => T): T;
 }
 
-interface InstrumentOptions {
+type InstrumentOptions = {
   description: string;
   unit: string;
   advice?: { explicitBucketBoundaries: number[] };
-}
+};
 
 /** The methods of an OpenTelemetry meter that tidelock uses. */
 export interface TelemetryMeter {

@@ -1,4 +1,5 @@
 /** The switches with which tests turn a safety measure off, or scale it to short TTLs. Production always uses the defaults. */
+import type { Optional } from '../../../base/input/optional.ts';
 import type { RoundSafeguards } from '../core/ballot.ts';
 import { FAILOVER_OVERLAP_MS } from '../core/restart-check.ts';
 import { DEFAULT_LIMITS, type Limits } from '../instance/limit.ts';
@@ -12,11 +13,11 @@ export interface Safeguards extends RoundSafeguards {
   /** Whether holders confirm their locks in the background, and reclaim them during a grace period. */
   readonly reasserts: boolean;
   /** Replaces Lua scripts, for example with broken versions. */
-  readonly scripts?: Partial<Scripts>;
+  readonly scripts?: Optional<Scripts> | undefined;
   /** @internal */
   readonly limits: Limits;
   /** The hash slots that are checked after data loss in a cluster; by default, all. */
-  readonly slots?: readonly number[];
+  readonly slots?: readonly number[] | undefined;
 }
 
 export function safeguardsOf({ protectedTtlMs }: Settings, without: Partial<Safeguards>): Safeguards {

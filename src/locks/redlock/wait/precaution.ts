@@ -3,8 +3,10 @@
  * a reconnect. A short-lived process could meet one in every run, so even calls that never wait for a holder wait it out, unless
  * the user has set a limit. Each kind is explained once.
  */
+
 import type { QuarantineReason } from '../core/vote.ts';
 import { LockUnavailable, type Verdict } from '../error.ts';
+import { recordAbortedWait } from '../failure/aborted-wait.ts';
 import { graceLeftMs, pauseLeftMs, RECOVERY_MS } from '../failure/advice.ts';
 import { describeHowToEndFirstWait } from '../failure/new-server.ts';
 import type { Api } from '../instance/checklist.ts';
@@ -85,19 +87,22 @@ export async function waitOutPrecautions<T>(
   context: Collaborators,
   attempt: () => Promise<T>,
   getCancellation: () => Cancellation,
+  signal?: AbortSignal,
 ): Promise<T> {
   const { world, waitsOutGrace, waitMs } = context.settings;
   for (let endsAtMs: number | undefined; ;) {
     try {
       return await attempt();
     } catch (error) {
-      const leftMs = error instanceof LockUnavailable ? precautionLeftMs(error.verdicts, context) : 0;
+      if (!(error instanceof LockUnavailable)) throw error;
+      const leftMs = precautionLeftMs(error.verdicts, context);
       // Nobody would advance a manual clock for a call that isn't expected to wait.
       if (leftMs === 0 || world.isManual === true) throw error;
       endsAtMs ??= world.monotonicMs() + (waitsOutGrace ? maxPrecautionWaitMs(context) : waitMs);
       if (world.monotonicMs() + leftMs > endsAtMs) throw error;
       const cancellation = getCancellation();
       await sleep(world, Math.min(leftMs, MAX_SLEEP_MS) + RECOVERY_MS * world.random(), cancellation);
+      recordAbortedWait(signal, error.resources, () => error);
       cancellation.throwIfCancelled();
     }
   }

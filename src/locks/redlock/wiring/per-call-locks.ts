@@ -7,7 +7,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Instance } from '../../../client/instance.ts';
 import { type Quorum, quorumOf } from '../core/quorum.ts';
 import type { RedlockOptions } from '../option.ts';
-import type { CloseOptions } from '../shutdown/shutdown.ts';
+import type { CloseTerms } from '../shutdown/shutdown.ts';
 import type { LockCounters } from '../telemetry/event-reporter.ts';
 import { QuorumLocks } from './quorum-locks.ts';
 
@@ -36,7 +36,7 @@ export class PerCallLocks {
     pausedMs: 0,
   };
   /** Set once `close` has been called. */
-  #closeOptions: CloseOptions | undefined;
+  #closeOptions: CloseTerms | undefined;
 
   constructor(instances: readonly Instance[], options: RedlockOptions) {
     this.#instances = instances;
@@ -70,7 +70,7 @@ export class PerCallLocks {
     return result.finally(() => this.#calls.has(locks) && this.#calls.set(locks, 'finished')) as T;
   }
 
-  async close(options: CloseOptions): Promise<void> {
+  async close(options: CloseTerms): Promise<void> {
     this.#closeOptions ??= options;
     this.#forgetFinishedCalls();
     await Promise.all([...this.#calls.keys()].map((locks) => locks.close(options)));

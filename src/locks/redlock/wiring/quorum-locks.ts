@@ -18,7 +18,7 @@ import { permitKeysOf, type ResourceKeys } from '../message/key.ts';
 import type { LockOptions, RedlockOptions } from '../option.ts';
 import { parseHandOver } from '../script/wait.ts';
 import { RunningWork } from '../shutdown/running-work.ts';
-import { type CloseOptions, Shutdown } from '../shutdown/shutdown.ts';
+import { type CloseTerms, Shutdown } from '../shutdown/shutdown.ts';
 import type { LockCounters } from '../telemetry/event-reporter.ts';
 import { type ApiProfile, resolveProfile } from '../voting/api-profile.ts';
 import { areClientsClosed, buildContext, type QuorumContext } from '../voting/quorum-context.ts';
@@ -191,6 +191,7 @@ export class QuorumLocks {
       this.context,
       () => this.acquireValidated(request),
       () => this.context.cancellations.forSignal(options.signal, request.resources),
+      options.signal,
     );
   }
 
@@ -247,7 +248,7 @@ export class QuorumLocks {
     );
   }
 
-  close(options: CloseOptions = {}): Promise<void> {
+  close(options: CloseTerms = {}): Promise<void> {
     return this.shutdown.close(options);
   }
 

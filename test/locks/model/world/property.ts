@@ -1,4 +1,5 @@
 /** The safety properties. They are checked after every step, and only use what the applications are told. */
+import { toMs } from '../../../../src/base/input/duration.ts';
 import type { Hold, Report } from '../machine/protocol.ts';
 import { GRACE_MS, PERMITS } from './assumption.ts';
 import { entriesOf } from './host.ts';
@@ -140,7 +141,7 @@ function faultIn(run: Run, client: number, report: Report): readonly [Property, 
     return run.client(client).state.output.isClosed || mayThrow(run, report.hold)
       ? undefined
       : ['using returns the result of its callback', `gets the error "${report.error}" from using`];
-  const { minValidityMs = 0 } = optionsOf(setting, client);
+  const minValidityMs = toMs('minValidityMs', optionsOf(setting, client).minValidityMs ?? 0);
   if (report.kind !== 'lost' && report.hold.untilMs - state.nowMs < minValidityMs * DRIFT)
     return ['locks keep to their options', 'gets a lock with less than minValidityMs left'];
   if ((report.hold.slot ?? 0) >= PERMITS)

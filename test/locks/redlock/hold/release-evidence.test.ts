@@ -255,13 +255,22 @@ describe('if another client acquires the lock during the callback', () => {
     expect([String(own.cause), locks.counters.losses]).toEqual([expect.stringMatching(TAKEOVER), 1]);
   });
 
+  it('`await using` rejects, and prints no warning', async () => {
+    const { locks, takeOver } = createTakeover();
+    const block = async () => {
+      await using _ = await locks.acquire('a');
+      await takeOver();
+    };
+    await expect(block()).rejects.toThrow(TAKEOVER);
+  });
+
   it('release() resolves, and warns once', async () => {
     const warnings = captureWarnings('TIDELOCK_LOCK_LOST');
     const { locks, takeOver, everywhere } = createTakeover();
-    for (const release of [(lock: Lock) => lock.release(), (lock: Lock) => lock[Symbol.asyncDispose]()]) {
-      const lock = await locks.acquire('a');
+    for (let round = 0; round < 2; round++) {
+      await using lock = await locks.acquire('a');
       await takeOver();
-      await release(lock);
+      await lock.release();
       expect((await lock.release()).wasHeld).toBe(false);
       everywhere('DEL', 'lock:{a}');
     }

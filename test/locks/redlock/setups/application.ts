@@ -1,9 +1,11 @@
 /** One process of an application: its Redis clients, and the lock API of a setup behind a common interface. */
+
 import * as ioredis6 from 'ioredis';
 import * as ioredis5 from 'ioredis5';
 import * as redis6 from 'redis';
 import * as redis47 from 'redis-4.7';
 import Redlock5 from 'redlock';
+import { toMs } from '../../../../src/base/input/duration.ts';
 import DropIn from '../../../../src/node-redlock.ts';
 import { type LockClient, Redlock } from '../../../../src/redlock.ts';
 import { MASTER_NAME } from '../../../support/redis/redis-sentinel.ts';
@@ -66,12 +68,12 @@ export async function startApplication(
   const { options = {} } = optionOf(setup);
   if (setup.api === 'drop-in') {
     const redlock = isRedlock5 ? new Redlock5(clients as ioredis6.Redis[]) : new DropIn(clients, options);
-    return { get, using: usingOf(redlock as DropIn, options.maxTtlMs) };
+    return { get, using: usingOf(redlock as DropIn, toMs('maxTtlMs', options.maxTtlMs)) };
   }
   const locks = new Redlock(clients, options);
   defer(() => locks.close({ timeoutMs: 0 }));
   const using: Application['using'] = (name, { ttlMs, waitMs }, work) =>
-    locks.using(name, { ttlMs: Math.min(ttlMs, options.maxTtlMs ?? ttlMs), waitMs }, work);
+    locks.using(name, { ttlMs: Math.min(ttlMs, toMs('maxTtlMs', options.maxTtlMs ?? ttlMs)), waitMs }, work);
   return { get, using, locks };
 }
 

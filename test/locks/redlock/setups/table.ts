@@ -2,6 +2,7 @@
  * The supported combinations of API, deployment, option and event, with what the locks promise in each. The tests on real
  * servers (run.ts) and docs/reference/lock-deployments.md are both generated from this file.
  */
+import { toMs } from '../../../../src/base/input/duration.ts';
 import type { RedlockOptions } from '../../../../src/redlock.ts';
 
 export const APIS = {
@@ -202,7 +203,7 @@ export function refusalOf(setup: Setup): RegExp | undefined {
 /** Returns the documented pause, including the allowance for clock drift. */
 export function pauseMsOf(setup: Setup): number {
   const [, pause = 'none'] = PAUSES.find(([pattern]) => matches(setup, pattern)) ?? [];
-  const graceMs = 1.02 * (optionOf(setup).options?.maxTtlMs ?? 10_000);
+  const graceMs = 1.02 * toMs('maxTtlMs', optionOf(setup).options?.maxTtlMs ?? 10_000);
   return { none: 0, grace: graceMs, failover: graceMs + 1.01 * 15_000 }[pause];
 }
 

@@ -17,7 +17,7 @@ export interface KyselyFenceOptions extends OrmFenceOptions {
    * The pg `Pool` that you gave to `PostgresDialect`. The fence listens for its clients' errors, which Kysely doesn't. Without a
    * listener, your process crashes if PostgreSQL ends a connection during a transaction.
    */
-  readonly pool?: { readonly totalCount: number };
+  readonly pool?: { readonly totalCount: number } | undefined;
 }
 
 interface Queryable {

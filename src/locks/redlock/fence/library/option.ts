@@ -1,5 +1,7 @@
 /** The options of the libraries' fences and of their transactions. */
+
 import { checkOneOf } from '../../../../base/input/option-value.ts';
+import type { Complete } from '../../../../base/input/optional.ts';
 import { checkOptions } from '../../../../base/option-name.ts';
 import { checkIdentifier } from '../sql-name.ts';
 import { DIALECTS, type SqlDialect } from '../transaction/dialect.ts';
@@ -11,7 +13,7 @@ export interface DriverFenceOptions {
    * The fence's table, written as in your own SQL, optionally with its schema.
    * @defaultValue `'tidelock_fences'`
    */
-  readonly table?: string;
+  readonly table?: string | undefined;
 }
 
 /** Options for an ORM's fence, such as {@link prismaFence}. */
@@ -26,7 +28,12 @@ export interface IsolationOptions {
    * The transaction's isolation level.
    * @defaultValue that of your connection
    */
-  readonly isolationLevel?: 'read uncommitted' | 'read committed' | 'repeatable read' | 'serializable';
+  readonly isolationLevel?:
+    | 'read uncommitted'
+    | 'read committed'
+    | 'repeatable read'
+    | 'serializable'
+    | undefined;
 }
 
 const ISOLATION_LEVELS = ['read uncommitted', 'read committed', 'repeatable read', 'serializable'];
@@ -35,7 +42,7 @@ export function parseDriverOptions(
   ownerName: string,
   options: DriverFenceOptions | undefined,
   otherNames: readonly string[] = [],
-): Required<DriverFenceOptions> {
+): Complete<DriverFenceOptions> {
   checkOptions(options, ['table', ...otherNames], { ownerName, aliases: { tableName: 'table' } });
   return { table: checkIdentifier(options?.table ?? DEFAULT_TABLE) };
 }
@@ -44,7 +51,7 @@ export function parseOrmOptions(
   ownerName: string,
   options: OrmFenceOptions,
   otherNames: readonly string[] = [],
-): Required<OrmFenceOptions> {
+): Complete<OrmFenceOptions> {
   const { table } = parseDriverOptions(ownerName, options, ['dialect', ...otherNames]);
   return { table, dialect: checkOneOf('dialect', options?.dialect, Object.keys(DIALECTS)) };
 }

@@ -1,5 +1,7 @@
 /** The options of `transactionFence` and of its `using`. */
+
 import { checkFunction, checkInteger, checkOneOf } from '../../../../base/input/option-value.ts';
+import type { Complete } from '../../../../base/input/optional.ts';
 import { checkOptions, optionNames } from '../../../../base/option-name.ts';
 import { assertKnownOptionNames } from '../../api/option-check.ts';
 import { LOCK_OPTION_NAMES, type LockOptions } from '../../option.ts';
@@ -28,7 +30,7 @@ export interface TransactionFenceOptions<Tx, TxOptions = never> {
    * The fence's table, written as in your own SQL, optionally with its schema.
    * @defaultValue `'tidelock_fences'`
    */
-  readonly table?: string;
+  readonly table?: string | undefined;
 }
 
 /**
@@ -74,7 +76,7 @@ const OPTION_NAMES = /* @__PURE__ */ optionNames<TransactionFenceOptions<unknown
 
 export function resolveFenceOptions<Tx, TxOptions>(
   options: TransactionFenceOptions<Tx, TxOptions>,
-): Required<TransactionFenceOptions<Tx, TxOptions>> {
+): Complete<TransactionFenceOptions<Tx, TxOptions>> {
   checkOptions(options, OPTION_NAMES, { ownerName: 'transactionFence', aliases: { tableName: 'table' } });
   const dialect = checkOneOf('dialect', options.dialect, Object.keys(DIALECTS));
   const query = checkFunction('query', options.query);
@@ -107,12 +109,12 @@ export interface FencedCallOptions extends Omit<LockOptions, 'shared' | 'permits
    * has or may have committed. The first retry waits for a random time of up to 400 ms, and that limit doubles each time, up to 10 s.
    * @defaultValue `0`, or `3` with `skipGracePeriod`
    */
-  readonly retries?: number;
+  readonly retries?: number | undefined;
   /**
    * Cancels the whole call, not only the wait for the lock. No further transaction starts, and your callback has one second to stop.
    * `lock.signal` aborts too, unless you have re-entered the lock.
    */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 const MAX_RETRIES = 100;
