@@ -6,4 +6,4 @@ export {
   luaForEsbuild,
   type RollupPlugin,
 } from './script-tools/script-module/bundler-plugin.ts';
-export type { LuaImportOptions } from './script-tools/script-module/lua-options.ts';
+export type { LuaImportOptions, LuaTestOptions } from './script-tools/script-module/lua-options.ts';

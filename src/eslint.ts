@@ -10,4 +10,5 @@
  * export default [...tidelock.configs.recommended];
  * ```
  */
+export type { EslintPlugin } from './script-tools/project/eslint/plugin.ts';
 export { default } from './script-tools/project/eslint/plugin.ts';

@@ -12,6 +12,8 @@ export {
   LockError,
   ResourceLockedError,
 } from './locks/node-redlock/error.ts';
+export type { LockOwner } from './locks/node-redlock/lock.ts';
 export { Lock, Lock4 } from './locks/node-redlock/lock.ts';
+export type { CallbackClient } from './locks/node-redlock/plain-quorum.ts';
 export type { RedlockAbortSignal, RedlockUsingContext } from './locks/node-redlock/renewal.ts';
-export type { Settings } from './locks/node-redlock/settings.ts';
+export type { FullSettings, Settings } from './locks/node-redlock/settings.ts';

@@ -30,21 +30,21 @@ export interface ScriptLimits {
    *
    * @defaultValue no limit
    */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /**
    * The maximum number of steps that the script may take. Each function call and loop iteration is one step. Built-in
    * functions and Redis commands cost more, in proportion to the work they do.
    *
    * @defaultValue no limit
    */
-  readonly maxSteps?: number;
+  readonly maxSteps?: number | undefined;
   /**
    * The maximum number of bytes by which the JavaScript heap may grow while the script runs. Garbage counts until it is
    * collected, so choose a generous value.
    *
    * @defaultValue the memory that the process has left
    */
-  readonly maxMemoryBytes?: number;
+  readonly maxMemoryBytes?: number | undefined;
 }
 
 /** Controls how a caller's scripts run. */

@@ -56,7 +56,7 @@ export interface TimerOptions {
    *
    * @defaultValue `false`
    */
-  readonly keepsAlive?: boolean;
+  readonly keepsAlive?: boolean | undefined;
   /** Marks a server's background work, which a test must not find among its own fake timers. @internal */
   readonly isHousekeeping?: boolean;
   /** Called when housekeeping is held back, because a test has set a date that no command has seen. @internal */

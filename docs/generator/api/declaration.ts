@@ -182,7 +182,7 @@ function propertyTable(
     const [signature] = signatures ?? [];
     return [
       code(`${flags.isStatic ? 'static ' : ''}${name}${flags.isOptional && !isOptions ? '?' : ''}`),
-      signature ? code(signatureLine('', signature)) : typeCell(typeOf(property), findLink),
+      signature ? code(signatureLine('', signature)) : typeCell(typeOf(property), findLink, flags.isOptional),
       isOptions && !flags.isOptional ? 'Required' : defaultCell(defaultValue),
       summaryOf(comment),
     ];
@@ -196,9 +196,10 @@ function propertyTable(
 }
 
 /** Prints each member of a union as a code span, which links to the first type that it mentions. */
-function typeCell(type: SomeType | undefined, findLink: FindLink): string {
+function typeCell(type: SomeType | undefined, findLink: FindLink, isOptional: boolean): string {
   const parts = type?.type === 'union' ? type.types : [type];
   return parts
+    .filter((part) => !(isOptional && typeText(part) === 'undefined'))
     .map((part) => {
       const [link] = mentionedBy([part]).flatMap((each) => findLink(each) ?? []);
       return link === undefined ? code(typeText(part)) : `[${code(typeText(part))}](${link})`;

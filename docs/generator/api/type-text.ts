@@ -17,7 +17,10 @@ export function typeText(type: SomeType | undefined): string {
   const [signature, ...overloads] = (type?.type === 'reflection' && type.declaration.signatures) || [];
   if (signature !== undefined && overloads.length === 0)
     return `${typeParametersText(signature.typeParameters)}(${parameterTexts(signature).join(', ')}) => ${typeText(signature.type)}`;
-  const text = (type?.toString() ?? 'unknown').replaceAll('"', "'");
+  // Every optional property accepts `undefined`.
+  const text = (type?.toString() ?? 'unknown')
+    .replaceAll('"', "'")
+    .replace(/(\?: [^;{}]+?) \| undefined/g, '$1');
   return EXPANDED_TYPES.reduce((result, [expansion, name]) => result.replaceAll(expansion, name), text);
 }
 

@@ -2,6 +2,7 @@
 
 import { realSetImmediate } from '../event-loop.ts';
 import { describeValue } from '../input/option-value.ts';
+import { omitUndefined } from '../input/optional.ts';
 import { checkOptions, optionNames } from '../option-name.ts';
 import { ManualWorld, RealWorld, readStartMs, type Timer, type World } from '../world.ts';
 import type { ClockWorld, ManualClockOptions, ManualClockWithFaults } from './manual-clock.ts';
@@ -23,7 +24,7 @@ const SALT_BYTES = 4;
 export function createTrueClock(options: ManualClockOptions): ManualClockWithFaults {
   checkOptions(options, OPTION_NAMES, { ownerName: 'manualClock' });
   const { fakeTimers = false, ...start } = options;
-  const seeded = new ManualWorld(start);
+  const seeded = new ManualWorld(omitUndefined(start));
   const timeline = fakeTimers ? new FakeTimerTimeline() : new OwnTimeline(seeded.nowMs());
   const shared = new SharedTime(timeline, seeded);
   if (fakeTimers) shared.activityCounters.set(countTestServerActivity, listTestServerRunIds);

@@ -37,10 +37,10 @@ import {
 } from './subscription.ts';
 import { isWrapped, nodeRedisTransport } from './transport.ts';
 
-interface EvalOptions {
+type EvalOptions = {
   readonly keys: string[];
   readonly arguments: string[];
-}
+};
 
 /** A node-redis client, pool, sentinel client or cluster, version 4 or later. */
 export interface NodeRedisClient {

@@ -19,8 +19,8 @@ export type ApplyScript = (
 interface ParameterSpec {
   readonly name: string;
   readonly keys: number | 'list';
-  readonly requiredArgs?: number;
-  readonly argNames?: readonly string[];
+  readonly requiredArgs?: number | undefined;
+  readonly argNames?: readonly string[] | undefined;
 }
 
 /** @throws TypeError if a definition's `keys` is invalid */

@@ -21,7 +21,7 @@ export interface ConnectOptions {
    * How long replies and messages take to reach the client, in milliseconds on the engine's clock.
    * @defaultValue `0`
    */
-  readonly latencyMs?: number;
+  readonly latencyMs?: number | undefined;
 }
 
 /** One client's connection to an engine, as returned by {@link Engine.connect}. Pass it to a `Redlock`. */

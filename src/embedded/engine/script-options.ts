@@ -6,7 +6,7 @@ import type { ScriptLimits } from '../../base/script-call.ts';
 /** Options for {@link Engine.evalAsync}. */
 export interface ScriptOptions extends ScriptLimits {
   /** Stops the script. The promise then rejects with the signal's reason. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 const LIMIT_NAMES = ['timeoutMs', 'maxSteps', 'maxMemoryBytes'] as const;

@@ -23,29 +23,29 @@ export interface ListenOptions {
    * The TCP port. With 0, a free port is chosen. If you set `path`, a port is only opened if you set this option too.
    * @defaultValue `0`
    */
-  readonly port?: number;
+  readonly port?: number | undefined;
   /**
    * The address or addresses to listen on. As with `bind` in redis.conf, an address prefixed with `-` is skipped if
    * this machine doesn't have it.
    * @defaultValue `'127.0.0.1'`
    */
-  readonly host?: string | readonly string[];
+  readonly host?: string | readonly string[] | undefined;
   /**
    * The path of a Unix socket to listen on. An existing socket file at that path is replaced, but any other file is
    * left alone.
    */
-  readonly path?: string;
+  readonly path?: string | undefined;
   /**
    * Rejects clients from other machines as long as no password is set. Like `CONFIG SET protected-mode`, it applies to
    * the whole engine.
    * @defaultValue `true`
    */
-  readonly protectedMode?: boolean;
+  readonly protectedMode?: boolean | undefined;
   /**
    * Makes the port accept only TLS connections. It takes the options of Node's `tls.createServer`, such as `cert` and
    * `key`. To accept plain connections too, call `listen` again with another port.
    */
-  readonly tls?: TlsOptions;
+  readonly tls?: TlsOptions | undefined;
   /**
    * Serves Upstash's REST protocol instead of RESP, for `@upstash/redis` and `@vercel/kv`. To serve both protocols,
    * call `listen` twice.
@@ -61,7 +61,7 @@ export interface ListenOptions {
    * const redis = new Redis({ url, token: 'secret' });
    * ```
    */
-  readonly http?: boolean | { readonly token?: string };
+  readonly http?: boolean | { readonly token?: string | undefined } | undefined;
 }
 
 /**

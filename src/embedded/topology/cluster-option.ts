@@ -1,5 +1,7 @@
 /** The options of a cluster, and their validation. */
+
 import { checkInteger } from '../../base/input/option-value.ts';
+import type { Complete } from '../../base/input/optional.ts';
 import { heapRoomBytes, MAX_UNCHECKED_BYTES } from '../../base/memory/heap.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import {
@@ -17,24 +19,24 @@ export interface ClusterOptions extends GroupOptions {
    * `addNode`.
    * @defaultValue `3`
    */
-  readonly masters?: number;
+  readonly masters?: number | undefined;
   /**
    * The number of replicas for each master.
    * @defaultValue `0`
    */
-  readonly replicas?: number;
+  readonly replicas?: number | undefined;
   /**
    * The address that nodes announce to clients, if it differs from where they listen. Use it to simulate NAT, and to
    * test a client's `natMap` or `nodeAddressMap`. `port` is the first node's port, and the others count up from it.
    * @defaultValue The addresses on which the nodes listen
    */
-  readonly announce?: { readonly host?: string; readonly port?: number };
+  readonly announce?: { readonly host?: string | undefined; readonly port?: number | undefined } | undefined;
   /**
    * How long a node may be unreachable before it is considered failed, in milliseconds. The default is far below
    * redis-server's 15,000, so that clients with default settings survive a failover.
    * @defaultValue `100`
    */
-  readonly nodeTimeoutMs?: number;
+  readonly nodeTimeoutMs?: number | undefined;
 }
 
 const OPTION_NAMES = optionNames<ClusterOptions>({
@@ -60,7 +62,7 @@ const OPTION_ALIASES = {
 export function readClusterOptions(
   options: ClusterOptions,
 ): ResolvedGroupOptions &
-  Required<Pick<ClusterOptions, 'masters' | 'replicas' | 'announce' | 'nodeTimeoutMs'>> {
+  Complete<Pick<ClusterOptions, 'masters' | 'replicas' | 'announce' | 'nodeTimeoutMs'>> {
   checkOptions(options, OPTION_NAMES, { ownerName: 'Cluster.start', aliases: OPTION_ALIASES });
   const { masters = 3, replicas = 0, nodeTimeoutMs = 100, announce = {} } = options;
   checkOptions(announce, ['host', 'port'], { ownerName: "Cluster.start's announce" });

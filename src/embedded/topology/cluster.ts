@@ -39,12 +39,12 @@ export interface FailoverOptions {
    * responsive. It keeps its connections, and redirects their commands with `MOVED`.
    * @defaultValue `false`
    */
-  readonly planned?: boolean;
+  readonly planned?: boolean | undefined;
   /**
    * Discards the writes made in this many milliseconds before the failover, as if they hadn't been replicated yet.
    * @defaultValue `0`
    */
-  readonly loseLastMs?: number;
+  readonly loseLastMs?: number | undefined;
 }
 
 /**
@@ -252,7 +252,7 @@ export class Cluster {
    * Starts a node that isn't part of the cluster yet. Join it with `CLUSTER MEET` or `redis-cli --cluster add-node`.
    * With `masters: 0`, you can build a whole cluster this way. Without a `port`, it listens on a free one.
    */
-  async addNode(options: { readonly port?: number } = {}): Promise<ClusterNode> {
+  async addNode(options: { readonly port?: number | undefined } = {}): Promise<ClusterNode> {
     checkOptions(options, ['port'], { ownerName: 'cluster.addNode' });
     const { port = 0 } = options;
     const { world, host } = this.#context;

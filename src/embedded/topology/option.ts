@@ -11,12 +11,12 @@ export interface GroupOptions
    * The address on which the servers listen, and which they announce to clients.
    * @defaultValue `'127.0.0.1'`
    */
-  readonly host?: string;
+  readonly host?: string | undefined;
   /**
    * The first server's port. The others count up from it. With 0, each server gets a free port.
    * @defaultValue `0`
    */
-  readonly port?: number;
+  readonly port?: number | undefined;
 }
 
 export const GROUP_OPTION_NAMES = {

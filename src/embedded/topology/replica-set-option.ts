@@ -19,47 +19,47 @@ export interface ReplicaSetOptions extends GroupOptions {
    * The master name that clients pass to the sentinels.
    * @defaultValue `'mymaster'`
    */
-  readonly name?: string;
+  readonly name?: string | undefined;
   /**
    * The number of replicas.
    * @defaultValue `1`
    */
-  readonly replicas?: number;
+  readonly replicas?: number | undefined;
   /**
    * The number of sentinels.
    * @defaultValue `3`
    */
-  readonly sentinels?: number;
+  readonly sentinels?: number | undefined;
   /**
    * How many sentinels must agree that the master is down before a failover starts.
    * @defaultValue A majority of the sentinels
    */
-  readonly quorum?: number;
+  readonly quorum?: number | undefined;
   /**
    * The first sentinel's port. The others count up from it. With 0, each sentinel gets a free port.
    * @defaultValue `0`
    */
-  readonly sentinelPort?: number;
+  readonly sentinelPort?: number | undefined;
   /** The password that clients must send to the sentinels. `password` only protects the master and the replicas. */
-  readonly sentinelPassword?: string;
+  readonly sentinelPassword?: string | undefined;
   /**
    * Whether sentinels without a password refuse clients on other machines. With `false`, anyone who can reach `host` can
    * cause a failover.
    * @defaultValue `true`
    */
-  readonly sentinelProtectedMode?: boolean;
+  readonly sentinelProtectedMode?: boolean | undefined;
   /**
    * How long a server may be unreachable before the sentinels consider it down, in milliseconds. Redis Sentinel's own
    * default is 30,000.
    * @defaultValue `100`
    */
-  readonly downAfterMs?: number;
+  readonly downAfterMs?: number | undefined;
   /**
    * The sentinels' `failover-timeout`, in milliseconds. A failed election is retried after twice this time. Redis
    * Sentinel's own default is 180,000.
    * @defaultValue `1_000`
    */
-  readonly failoverTimeoutMs?: number;
+  readonly failoverTimeoutMs?: number | undefined;
 }
 
 const OPTION_NAMES = optionNames<ReplicaSetOptions>({

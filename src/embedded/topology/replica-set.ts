@@ -15,10 +15,10 @@ import { SentinelNode } from './sentinel-node.ts';
 import { startServer } from './server.ts';
 
 /** The address on which a server or a sentinel listens. */
-interface Address {
+type Address = {
   host: string;
   port: number;
-}
+};
 
 /** Sentinel options for ioredis, as returned by {@link ReplicaSet.ioredis}. */
 export interface SentinelClientOptions {
@@ -234,7 +234,11 @@ export class ReplicaSet {
    * ```
    */
   failover(
-    options: { readonly planned?: boolean; readonly loseLastMs?: number; readonly overlapMs?: number } = {},
+    options: {
+      readonly planned?: boolean | undefined;
+      readonly loseLastMs?: number | undefined;
+      readonly overlapMs?: number | undefined;
+    } = {},
   ): ReplicaSetNode {
     const { planned, loseLastMs, overlapMs } = readGroupFailoverOptions(options, 'replicaSet.failover', [
       'planned',

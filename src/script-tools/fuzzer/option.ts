@@ -21,36 +21,36 @@ export interface FuzzScriptOptions<Args extends readonly unknown[], Reply> {
    *
    * @defaultValue The database is empty.
    */
-  readonly setup?: (redis: Engine) => unknown;
+  readonly setup?: ((redis: Engine) => unknown) | undefined;
   /**
    * Checks each replay in which the script returns a reply. Return false or throw to report an error. It must be
    * synchronous.
    *
    * @defaultValue Only the built-in rules apply.
    */
-  readonly invariant?: (outcome: FuzzOutcome<Reply>) => unknown;
+  readonly invariant?: ((outcome: FuzzOutcome<Reply>) => unknown) | undefined;
   /**
    * Whether warnings throw too, except those of `slow-at-scale`.
    *
    * @defaultValue `false`
    */
-  readonly strict?: boolean;
+  readonly strict?: boolean | undefined;
   /**
    * The rules to skip.
    *
    * @defaultValue `[]`
    */
-  readonly ignore?: readonly FuzzRule[];
+  readonly ignore?: readonly FuzzRule[] | undefined;
   /**
    * The number of random changes to try after the fixed ones.
    *
    * @defaultValue `100`
    */
-  readonly runs?: number;
+  readonly runs?: number | undefined;
   /**
    * The seed of the random changes, and of commands such as `SPOP`.
    *
    * @defaultValue `1`
    */
-  readonly seed?: number;
+  readonly seed?: number | undefined;
 }

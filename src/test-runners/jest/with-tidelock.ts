@@ -46,14 +46,14 @@ export interface JestOptions extends LuaTestOptions {
    *
    * @defaultValue `true`
    */
-  readonly redirect?: boolean;
+  readonly redirect?: boolean | undefined;
   /**
    * Whether each Jest worker loads the servers' code once, instead of once per test file. This is faster, and each file
    * still has its own data and clock. Turn it off to pass snapshots between your own `Engine` and those of `servers`.
    *
    * @defaultValue `true`
    */
-  readonly shareCode?: boolean;
+  readonly shareCode?: boolean | undefined;
 }
 
 /**

@@ -16,7 +16,7 @@ export interface PluginOptions extends LuaTestOptions {
    *
    * @defaultValue `true`
    */
-  readonly redirect?: boolean;
+  readonly redirect?: boolean | undefined;
 }
 
 /** A Vite plugin. Its hooks are left out of the type, so that it fits every version of Vite. */

@@ -34,14 +34,14 @@ const MAX_MODULES = 5_000;
 /** Compiled files, which have no state and can be shared by processes. */
 export type CompiledFiles = Map<string, CompiledFile>;
 
-interface CompiledFile {
+type CompiledFile = {
   readonly outer: ModuleWrapper;
   readonly isEsModule: boolean;
   /** Whether the file is TypeScript that its project compiles to CommonJS, whatever syntax it is written in. */
   readonly targetsCommonJs: boolean;
   readonly isCompiledToRequire: boolean;
-  readonly metadataImports?: readonly string[];
-}
+  readonly metadataImports?: readonly string[] | undefined;
+};
 
 /** A compiled file's outer wrapper. It takes a process's globals and returns the module function. */
 type ModuleWrapper = (...globals: unknown[]) => (...module: unknown[]) => unknown;

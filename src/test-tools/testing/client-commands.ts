@@ -12,10 +12,10 @@ import { command, handlerOf } from '../../embedded/core/run/handler.ts';
 import { ANY_PASSWORD, recordGuess } from './failure-note.ts';
 
 /** The address that is reported to cluster and Sentinel clients. */
-export interface NodeAddress {
+export type NodeAddress = {
   readonly host: string;
   readonly port: number;
-}
+};
 
 /** Returns the command table for a client of a standalone server. */
 export function createStandaloneCommands(core: Core): CommandsByName {

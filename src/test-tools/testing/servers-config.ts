@@ -1,6 +1,8 @@
 /** The options of `servers.configure`, and the environment variables that provide their defaults. */
+
 import { tryOrUndefined } from '../../base/error.ts';
 import { checkOneOf } from '../../base/input/option-value.ts';
+import { omitUndefined } from '../../base/input/optional.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import type { EngineOptions } from '../../embedded/engine/option/engine-option.ts';
 import { type Address, createAddressError, normalizeAddress } from '../intercept/base/address.ts';
@@ -20,24 +22,26 @@ export interface ServersOptions extends ServerSettings {
    *
    * @defaultValue the comma-separated list in `TIDELOCK_ADDRESSES`, or else every address
    */
-  readonly addresses?: readonly (
-    | Address
-    | ({ readonly host?: string; readonly port?: number } & ServerSettings)
-  )[];
+  readonly addresses?:
+    | readonly (
+        | Address
+        | ({ readonly host?: string | undefined; readonly port?: number | undefined } & ServerSettings)
+      )[]
+    | undefined;
   /**
    * The addresses of real Redis servers that clients may connect to under `tidelock/register`. Cluster and Sentinel
    * clients ignore this option.
    *
    * @defaultValue `[]`
    */
-  readonly passthrough?: readonly Address[];
+  readonly passthrough?: readonly Address[] | undefined;
   /**
    * With `'test'`, the servers follow your fake timers and `Date`, so setting a later date expires keys. With `'real'`,
    * they ignore both, as a real Redis does.
    *
    * @defaultValue the value of `TIDELOCK_SERVER_CLOCK`, or else `'test'`
    */
-  readonly clock?: 'test' | 'real';
+  readonly clock?: 'test' | 'real' | undefined;
 }
 
 const CLOCKS = ['test', 'real'];
@@ -58,13 +62,13 @@ export class ServersConfig {
     });
     // The option replaces the variable, which then needn't be valid.
     const variables =
-      'addresses' in Object(options) ? { ...environment, TIDELOCK_ADDRESSES: '' } : environment;
+      options?.addresses === undefined ? environment : { ...environment, TIDELOCK_ADDRESSES: '' };
     const {
       addresses,
       passthrough = [],
       clock = checkOneOf('TIDELOCK_SERVER_CLOCK', environment.TIDELOCK_SERVER_CLOCK || 'test', CLOCKS),
       ...shared
-    } = { ...readOptionsFromEnvironment(variables), ...options };
+    } = { ...readOptionsFromEnvironment(variables), ...omitUndefined(options) };
     for (const [name, list] of Object.entries({ addresses: addresses ?? [], passthrough }))
       if (!Array.isArray(list)) throw new TypeError(`${name} must be an array, such as ['localhost:6379']`);
     this.clock = checkOneOf('clock', clock, CLOCKS);

@@ -2,8 +2,10 @@
  * The ScriptRunner for Lua. It connects the engine (see embedded/core/port/script-runner.ts) with the Lua side (see
  * embedded/scripting/host.ts), so that neither depends on the other.
  */
+
 import { type ByteString, EMPTY } from '../../../base/bytes.ts';
 import { OUT_OF_MEMORY } from '../../../base/error-reply.ts';
+import { omitUndefined } from '../../../base/input/optional.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { ScriptArguments } from '../../../base/script-call.ts';
 import { FLAGS } from '../../core/command/command.ts';
@@ -42,7 +44,7 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
   const options = {
     acceptsKeyLocking: () => acceptsKeyLocking(core),
     compileCache: core.compileCache,
-    ...given,
+    ...omitUndefined(given),
   };
   const { ctx } = core.executor;
   const caller = new ScriptCommandRunner(core, ctx);

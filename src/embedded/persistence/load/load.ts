@@ -11,7 +11,7 @@ export interface LoadOptions extends ReadOptions {
    * Called after loading, with a summary of what was loaded and what was skipped. Without it, anything in the report's
    * `dropped` is printed as a process warning.
    */
-  readonly onLoaded?: (report: LoadReport) => void;
+  readonly onLoaded?: ((report: LoadReport) => void) | undefined;
 }
 
 export class ClosedWhileLoadingError extends Error {

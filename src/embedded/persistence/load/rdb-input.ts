@@ -22,7 +22,9 @@ const CHUNK_BYTES = 256 * 1024;
 /** Options for reading an RDB file. */
 export interface ReadOptions extends Pick<RdbParserOptions, 'skipModules' | 'checksum'> {
   /** Called repeatedly while a file is loading, with the number of bytes read so far and the total. */
-  readonly onProgress?: (progress: { readonly bytes: number; readonly totalBytes: number }) => void;
+  readonly onProgress?:
+    | ((progress: { readonly bytes: number; readonly totalBytes: number }) => void)
+    | undefined;
 }
 
 const URL_ADVICE =

@@ -43,7 +43,7 @@ interface Layout {
 export async function restoreBackup(
   core: Core,
   backupPath: string,
-  options: ReadOptions & { readonly dir: string; readonly onLog?: (message: string) => void },
+  options: ReadOptions & { readonly dir: string; readonly onLog?: ((message: string) => void) | undefined },
 ): Promise<RestoreReport> {
   if (!pathExists(backupPath))
     throw new Error(

@@ -25,13 +25,13 @@ export interface LintProjectOptions extends LintOptions {
    *
    * @defaultValue Such files are read as Lua.
    */
-  readonly language?: string;
+  readonly language?: string | undefined;
   /**
    * File contents to check instead of what is on disk, keyed by path. Use it for an editor's unsaved changes.
    *
    * @defaultValue `{}`
    */
-  readonly contents?: Readonly<Record<string, string>>;
+  readonly contents?: Readonly<Record<string, string>> | undefined;
 }
 
 /** The result of `lintProject`. */

@@ -6,7 +6,8 @@ import { describeValue } from '../../../base/input/option-value.ts';
  * A server address: a URL, `'host:port'`, a port, a host, the path of a Unix socket, or `{ host, port }`. The host
  * defaults to `localhost` and the port to 6379.
  */
-export type Address = string | number | { readonly host?: string; readonly port?: number | string };
+export type Address =
+  string | number | { readonly host?: string | undefined; readonly port?: number | string | undefined };
 
 /** The part of a client's or a socket's options that says where to connect. */
 export interface ConnectOptions {

@@ -1,5 +1,6 @@
 /** The adapter for tidelock's own Redlock, which connects through the Instance interface. */
 
+import { type Optional, omitUndefined } from '../../../base/input/optional.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { Lock } from '../../../locks/redlock/api/lock.ts';
 import { LockLost, LockUnavailable } from '../../../locks/redlock/error.ts';
@@ -13,27 +14,27 @@ import type { AcquireRequest, LockKeyReader, LockLibrary, PortAdapter, PortConte
 /** Options for {@link tidelockAdapter}. */
 export interface TidelockOptions {
   /** Options for the `Redlock` under test. They override the values that the lab derives from the plan. */
-  readonly locks?: RedlockOptions;
+  readonly locks?: RedlockOptions | undefined;
   /**
    * The kind of lock to test: set `permits` for a semaphore, or `fair` for a fair lock.
    *
    * @defaultValue a plain mutex
    */
-  readonly kind?: Pick<LockOptions, 'permits' | 'fair'>;
+  readonly kind?: Pick<LockOptions, 'permits' | 'fair'> | undefined;
   /**
    * Whether some clients request read locks.
    *
    * @defaultValue `false`
    */
-  readonly sharing?: boolean;
+  readonly sharing?: boolean | undefined;
   /** Safeguards to turn off, for mutation tests which check that the lab notices. */
-  readonly without?: Partial<Safeguards & ClientOverrides>;
+  readonly without?: Optional<Safeguards & ClientOverrides> | undefined;
   /**
    * The library's name in reports and replay tokens.
    *
    * @defaultValue `'tidelock'`
    */
-  readonly name?: string;
+  readonly name?: string | undefined;
 }
 
 /** The ways in which the drop-in's locks differ, which a test can also switch. */
@@ -88,7 +89,7 @@ export function tidelockAdapter(options: TidelockOptions = {}): PortAdapter {
   const { locks, kind, sharing = false, without, name = 'tidelock' } = options;
   checkOptions(kind, ['permits', 'fair'], { ownerName: "tidelockAdapter's kind" });
   checkOptions(without, SAFEGUARD_NAMES, { ownerName: "tidelockAdapter's without" });
-  const { failsFast = true, keyPrefix, ...safeguards } = without ?? {};
+  const { failsFast = true, keyPrefix, ...safeguards } = omitUndefined(without);
   return {
     name,
     // Each permit has its own sequence of fencing tokens, so a semaphore as a whole is not fenced.

@@ -1,6 +1,7 @@
 /** Turns raw random numbers into faults that fit a run's length, its TTL and its assumptions. */
 
 import { US_PER_MS } from '../../../base/clock/time-units.ts';
+import type { Complete } from '../../../base/input/optional.ts';
 import type { AssumptionName } from '../check/guarantee/violation.ts';
 import type { Topology } from '../instance/deployment.ts';
 import type { Fault, FaultKind } from '../run/plan.ts';
@@ -41,7 +42,7 @@ export interface FaultDraft {
 
 /** The properties of the run that a fault is generated for. */
 export interface FaultContext {
-  readonly searchSpace: Required<SearchSpace>;
+  readonly searchSpace: Complete<SearchSpace>;
   readonly clientCount: number;
   readonly instanceCount: number;
   readonly topology: Topology;
@@ -249,7 +250,7 @@ function createSnapshotRestart(
   };
 }
 
-function mayBreakAssumption({ beyond }: Required<SearchSpace>, name: AssumptionName): boolean {
+function mayBreakAssumption({ beyond }: Complete<SearchSpace>, name: AssumptionName): boolean {
   return beyond.includes(name);
 }
 

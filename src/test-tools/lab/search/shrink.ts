@@ -13,7 +13,6 @@ import {
   type Fault,
   type NodeName,
   type Plan,
-  type Workload,
 } from '../run/plan.ts';
 
 /** Runs a plan, and resolves to whether it still shows the violation. */
@@ -26,15 +25,15 @@ export interface ShrinkOptions {
    *
    * @defaultValue `500`
    */
-  readonly mostRuns?: number;
+  readonly mostRuns?: number | undefined;
   /**
    * The time limit, in real seconds. No plan is tried after that.
    *
    * @defaultValue no limit
    */
-  readonly seconds?: number;
+  readonly seconds?: number | undefined;
   /** Stops shrinking early. The result is the smallest plan found so far. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The result of {@link shrink}. */
@@ -204,7 +203,7 @@ function* shorterDurations(plan: CompletePlan): Iterable<CompletePlan> {
     for (const less of candidatesTowardZero(workload[field])) yield withWorkload(plan, { [field]: less });
 }
 
-function withWorkload(plan: CompletePlan, work: Partial<Workload>): CompletePlan {
+function withWorkload(plan: CompletePlan, work: Partial<CompletePlan['workload']>): CompletePlan {
   return { ...plan, workload: { ...plan.workload, ...work } };
 }
 

@@ -38,7 +38,7 @@ export interface StoryLine {
 export function tellStory(
   history: History,
   verdict: Verdict,
-  options: { readonly maxLines?: number } = {},
+  options: { readonly maxLines?: number | undefined } = {},
 ): readonly StoryLine[] {
   checkOptions(options, ['maxLines'], { ownerName: 'tellStory' });
   const { maxLines = MAX_LINES } = options;

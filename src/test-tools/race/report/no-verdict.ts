@@ -17,11 +17,11 @@ const CONDITION_BY_PART: Readonly<Record<UncheckedPart, string>> = {
   'uncompared rows': "those rows don't matter to this test",
 };
 
-interface NoVerdictDetails {
+type NoVerdictDetails = {
   readonly causes: readonly NoVerdictCause[];
   readonly schedule: string | undefined;
   readonly tried: number;
-}
+};
 
 /**
  * The error that {@link explore} rejects with if it can't tell whether your code has a race condition. Its message shows

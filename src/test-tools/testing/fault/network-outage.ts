@@ -22,7 +22,8 @@ export interface StopOptions {
     | 'EHOSTUNREACH'
     | 'ENETUNREACH'
     | 'ENOTFOUND'
-    | 'EAI_AGAIN';
+    | 'EAI_AGAIN'
+    | undefined;
 }
 
 const OPTION_NAMES = optionNames<StopOptions>({ connect: true });
