@@ -1,4 +1,5 @@
 /** Sends scripts through ioredis, iovalkey, or any other object with their `eval` and `evalsha` methods. */
+
 import { SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import { type Connection, currentConnection } from '../transport/connection.ts';
 import { hasMethod } from '../transport/has-method.ts';
@@ -7,6 +8,7 @@ import { BUFFERS_UNSUPPORTED } from '../transport/raw.ts';
 import type { Operand, Operands, Transport } from '../transport/sender.ts';
 import { evalshaFactoryFor } from './evalsha-command.ts';
 import { type CommandOptions, commandClassOf, createPipelinedSend, findNodeClient } from './internals.ts';
+import { findStringNumbers } from './string-numbers.ts';
 import { createMethodChecks, identityOf } from './wrapper.ts';
 
 interface Options {
@@ -15,6 +17,7 @@ interface Options {
   readonly autoPipeliningIgnoredCommands?: readonly string[];
   readonly showFriendlyErrorStack?: boolean;
   readonly stringNumbers?: boolean;
+  readonly replyMapping?: string;
   /** A cluster's options for its nodes. */
   readonly redisOptions?: Options;
 }
@@ -45,8 +48,7 @@ export function ioredisTransport(given: object, sharesRequests = false): Transpo
     send: createMethodSender(client),
     isWrapped: (command, wantsBuffers) => !isForwarded(command, wantsBuffers),
     connectionFor: ([key]) => connectionOf(client, key),
-    findDecodingOption: () =>
-      (client.options?.redisOptions ?? client.options)?.stringNumbers ? 'stringNumbers' : undefined,
+    findDecodingOption: () => findStringNumbers(client.options?.redisOptions ?? client.options),
   });
   const Command = commandClassOf(client);
   const dispatch = createDispatcher(client);

@@ -4,7 +4,7 @@ import { type Connection, currentConnection } from '../transport/connection.ts';
 import { hasMethod } from '../transport/has-method.ts';
 import { slotOfPrefixedKey } from '../transport/key-slot.ts';
 import { BUFFERS_UNSUPPORTED, toRawCommand } from '../transport/raw.ts';
-import type { Operand, ScriptCommand, Transport } from '../transport/sender.ts';
+import type { DecodingOption, Operand, ScriptCommand, Transport } from '../transport/sender.ts';
 import { isStockMethod } from '../transport/stock-method.ts';
 import {
   type CommandOptions,
@@ -41,9 +41,11 @@ type WithView = <Client extends object>(
 ) => Promise<unknown>;
 
 const METHODS = { EVAL: 'eval', EVALSHA: 'evalSha', FCALL: 'fCall' } as const;
-/** The RESP type bytes `$`, `+` and `:`, which are the keys of a type mapping. */
-const [BULK, STATUS, INTEGER] = [36, 43, 58];
-const BUFFER_MAPPING = { [BULK]: Buffer, [STATUS]: Buffer };
+/** The RESP type bytes `$`, `+` and `=`, which are the keys of a type mapping. */
+const [BULK, STATUS, VERBATIM] = [36, 43, 61];
+const BUFFER_MAPPING = { [BULK]: Buffer, [STATUS]: Buffer, [VERBATIM]: Buffer };
+/** A call for Buffers replaces the client's mapping, so it leaves nothing else to undo. */
+const TYPE_MAPPING: DecodingOption = { restoreString: (text) => text };
 
 interface Hooks {
   readonly withView?: WithView;
@@ -94,6 +96,7 @@ function withBorrowing(transport: Transport, owner: NodeRedis, hooks: Hooks): Tr
   const { withView = withoutView, onBorrow } = hooks;
   // The single clients may have a mapping of their own, which is unknown until one has been borrowed.
   let typeMapping = commandOptionsOf(owner).typeMapping;
+  let pendingOption: Promise<DecodingOption | undefined> | undefined;
   const borrow: NonNullable<Transport['borrow']> = (use) => {
     // A wrapper's methods may be bound to the client, and would then pick another connection.
     const lender = isWrapped(owner, 'EVALSHA') ? unwrapView(owner) : owner;
@@ -129,10 +132,16 @@ function withBorrowing(transport: Transport, owner: NodeRedis, hooks: Hooks): Tr
         return call.sendThrough(borrowed);
       });
     },
-    findDecodingOption: () =>
-      typeMapping === undefined && !isWrapped(owner, 'EVALSHA')
-        ? 'typeMapping'
-        : findMappingOption(typeMapping),
+    findDecodingOption: () => {
+      if (pendingOption !== undefined || typeMapping !== undefined)
+        return pendingOption ?? findMappingOption(typeMapping);
+      if (!isWrapped(owner, 'EVALSHA')) return TYPE_MAPPING;
+      // A call for Buffers may bypass a wrapper, so it is only made if a single client turns out to have a mapping.
+      if (unwrapView(owner).isOpen !== true) return undefined;
+      return (pendingOption = borrow(async () => findMappingOption(typeMapping)).finally(
+        () => (pendingOption = undefined),
+      ));
+    },
   };
 }
 
@@ -155,10 +164,8 @@ function sendOn(
   return Promise.resolve(sender[METHODS[command]](target, { keys: [...keys], arguments: [...args] }));
 }
 
-function findMappingOption(mapping: CommandOptions['typeMapping']): 'typeMapping' | undefined {
-  if (!mapping) return undefined;
-  const changesTypes = mapping[INTEGER] === String || mapping[BULK] === Buffer || mapping[STATUS] === Buffer;
-  return changesTypes ? 'typeMapping' : undefined;
+function findMappingOption(mapping: CommandOptions['typeMapping']): DecodingOption | undefined {
+  return Object.keys(mapping ?? {}).length > 0 ? TYPE_MAPPING : undefined;
 }
 
 function findNodeConnection(

@@ -46,8 +46,14 @@ export interface Transport {
   isWrapped?(command: ScriptCommand, wantsBuffers?: boolean): boolean;
   /** Whether the client may resend a command without `ScriptCall.mayHaveRun` showing it. */
   readonly hidesResends?: boolean;
-  /** Returns the name of a client option that may change the type of numbers or strings in the reply. */
-  findDecodingOption?(): 'stringNumbers' | 'typeMapping' | undefined;
+  /** Returns the client option that may change the types in a reply. It is a promise while the client has yet to reveal that. */
+  findDecodingOption?(): DecodingOption | undefined | Promise<DecodingOption | undefined>;
+}
+
+/** Typed scripts undo such an option by asking for Buffers. */
+export interface DecodingOption {
+  /** Converts a value that is still a string in a reply of Buffers to what it would be without the option. */
+  restoreString(text: string, wantsBuffers: boolean): unknown;
 }
 
 /** Matches the error of a server that only lets this user run scripts that someone else has loaded. */
