@@ -2,9 +2,10 @@
  * Reads the suite's environment variables, and builds the command that reproduces a run. A user's adapter exists only
  * in their test file, so the command reruns that file with the replay token in an environment variable.
  */
-import { relative } from 'node:path';
+
 import { fileURLToPath } from 'node:url';
 import { parseStackLine } from '../../../base/debug/stack-line.ts';
+import { formatRerunCommand } from '../../simulation/rerun-command.ts';
 import { type Replay, readToken } from '../search/replay-token.ts';
 import type { ReplayCommand } from '../story/replay-command.ts';
 
@@ -32,31 +33,9 @@ export function readEnvironment(): EnvironmentSettings {
  * @param caller the function that the test file called, used to find that file in the stack trace
  */
 export function createTestReplayCommand(caller: (...given: never[]) => unknown): ReplayCommand {
-  const command = [detectRunnerCommand(), findTestFile(caller)]
-    .filter((word) => word !== undefined)
-    .join(' ');
-  return (token) => {
-    const variables = { [REPLAY_TOKEN_ENV_VAR]: token, [HTML_REPORT_ENV_VAR]: REPLAY_REPORT_FILE };
-    const words = Object.entries(variables).map(([name, value]) =>
-      process.platform === 'win32' ? `$env:${name}='${value}';` : `${name}=${value}`,
-    );
-    return [...words, command].join(' ');
-  };
-}
-
-/** Returns the command for the current test runner, which is detected from its environment variables. */
-function detectRunnerCommand(): string {
-  const { VITEST, JEST_WORKER_ID } = process.env;
-  if (VITEST !== undefined) return 'npx vitest run';
-  if (JEST_WORKER_ID !== undefined) return 'npx jest';
-  return ['node', ...pickPreloadOptions(process.execArgv), '--test'].join(' ');
-}
-
-/** Picks out the Node options that preload code, such as a TypeScript loader. */
-function pickPreloadOptions(options: readonly string[]): readonly string[] {
-  const isLoader = (option: string) => /^(--import|--require|-r|--loader)(=|$)/.test(option);
-  const isValue = (place: number) => /^(--import|--require|-r|--loader)$/.test(options[place - 1] ?? '');
-  return options.filter((option, place) => isLoader(option) || isValue(place));
+  const file = findTestFile(caller);
+  return (token) =>
+    formatRerunCommand({ [REPLAY_TOKEN_ENV_VAR]: token, [HTML_REPORT_ENV_VAR]: REPLAY_REPORT_FILE }, file);
 }
 
 /**
@@ -68,7 +47,5 @@ function findTestFile(caller: (...given: never[]) => unknown): string | undefine
   Error.captureStackTrace(here, caller);
   const files = (here.stack ?? '').split('\n').flatMap((line) => parseStackLine(line)?.location ?? []);
   const found = files.find((file) => /[./\\_-](test|spec)s?[./\\_]/i.test(file));
-  if (found === undefined) return undefined;
-  const path = relative(process.cwd(), found.startsWith('file:') ? fileURLToPath(found) : found);
-  return /\s/.test(path) ? `"${path}"` : path;
+  return found?.startsWith('file:') ? fileURLToPath(found) : found;
 }
