@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, posix } from 'node:path';
-import { LuaImporter, readImportedScript } from './lua-import.ts';
+import { asksForOtherType, LuaImporter, readImportedScript } from './lua-import.ts';
 import { checkImportOptions, type LuaImportOptions } from './lua-options.ts';
 
 /** A plugin for Vite, Rollup or Rolldown. Its hooks are left out of the type, so that it fits all their versions. */
@@ -112,7 +112,11 @@ export interface EsbuildBuild {
   readonly initialOptions?: { readonly absWorkingDir?: string };
   onLoad(
     options: { readonly filter: RegExp; readonly namespace: string },
-    load: (file: { readonly path: string; readonly suffix: string }) => object | undefined,
+    load: (file: {
+      readonly path: string;
+      readonly suffix: string;
+      readonly with?: Readonly<Record<string, string>>;
+    }) => object | undefined,
   ): void;
 }
 
@@ -132,8 +136,8 @@ export function luaForEsbuild(options: LuaImportOptions = {}): EsbuildPlugin {
   const setup = (build: EsbuildBuild): void => {
     const { initialOptions } = build;
     const importer = new LuaImporter(initialOptions?.absWorkingDir ?? process.cwd(), options);
-    build.onLoad({ filter: /\.lua$/, namespace: 'file' }, ({ path, suffix }) => {
-      if (suffix) return undefined;
+    build.onLoad({ filter: /\.lua$/, namespace: 'file' }, ({ path, suffix, with: attributes }) => {
+      if (suffix || asksForOtherType(attributes)) return undefined;
       const watchFiles = [path];
       try {
         const contents = importer.load(

@@ -18,6 +18,11 @@ export function readImportedScript(path: string, onFile: (path: string) => void 
   });
 }
 
+/** Whether an import such as `with { type: 'text' }` asks for something other than the script's functions. */
+export function asksForOtherType(attributes: { readonly type?: string | undefined } | undefined): boolean {
+  return (attributes?.type ?? 'lua') !== 'lua';
+}
+
 export class LuaImporter {
   readonly #root: string;
   readonly #options: LuaImportOptions;

@@ -1,7 +1,7 @@
 /** Teaches Node's two module loaders to load `.lua` files. */
 import { createRequire, registerHooks } from 'node:module';
-import { fileURLToPath } from 'node:url';
-import { LuaImporter, readImportedScript } from './lua-import.ts';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { asksForOtherType, LuaImporter, readImportedScript } from './lua-import.ts';
 import { findWatcher, type WatchFile } from './watcher.ts';
 
 export function createCompiler(watch?: WatchFile): (path: string, kind: 'module' | 'commonjs') => string {
@@ -16,7 +16,10 @@ export function createCompiler(watch?: WatchFile): (path: string, kind: 'module'
 
 export function registerLuaHooks(): void {
   const require = createRequire(import.meta.url);
-  const compile = createCompiler(findWatcher(process));
+  const compileScript = createCompiler(findWatcher(process));
+  // Node's coverage and c8 would credit the lines of the Lua file with the run of this JavaScript. They only report `file:` URLs.
+  const compile: typeof compileScript = (path, kind) =>
+    `${compileScript(path, kind)}//# sourceURL=tidelock:${pathToFileURL(path).pathname}\n`;
   // Not enumerable, or `require('./buy')` would start to find buy.lua.
   Object.defineProperty(require.extensions, '.lua', {
     configurable: true,
@@ -26,7 +29,8 @@ export function registerLuaHooks(): void {
   });
   registerHooks({
     load(url, context, nextLoad) {
-      if (!url.startsWith('file:') || !new URL(url).pathname.endsWith('.lua')) return nextLoad(url, context);
+      const isScript = url.startsWith('file:') && new URL(url).pathname.endsWith('.lua');
+      if (!isScript || asksForOtherType(context.importAttributes)) return nextLoad(url, context);
       const format = [...(context.conditions ?? [])].includes('require') ? 'commonjs' : 'module';
       return { format, source: compile(fileURLToPath(url), format), shortCircuit: true };
     },
