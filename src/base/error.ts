@@ -45,3 +45,9 @@ export function enableCrossCopyInstanceof(errorClass: ErrorClass, name: string):
     },
   });
 }
+
+/** Returns a WeakMap that all copies of this package share, for facts about errors that belong to the application. */
+export function getCrossCopyMap<Value>(name: string): WeakMap<object, Value> {
+  const maps = globalThis as Record<symbol, WeakMap<object, Value> | undefined>;
+  return (maps[Symbol.for(`tidelock.${name}`)] ??= new WeakMap());
+}

@@ -1,6 +1,7 @@
 /** The interface through which a sentinel inspects and reconfigures a server. */
 import type { Endpoint } from '../network.ts';
 
+/** A server as a sentinel sees it. */
 export interface WatchedServer extends Endpoint {
   readonly runId: string;
   /** The role that the server itself reports, which may be out of date. */

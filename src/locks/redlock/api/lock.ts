@@ -10,8 +10,8 @@ import type { NestedTurn } from '../hold/nested-turns.ts';
 import type { Release } from '../hold/release.ts';
 import { lockScopes } from '../hold/scope.ts';
 import { formatTicket } from '../hold/ticket.ts';
-import { ensureHeldAtEnd, findLossAtRelease, isUnconfirmed } from '../hold/work-end.ts';
 import { normalizeExtendOptions } from './option-check.ts';
+import { ensureHeldAtEnd, findLossAtRelease, isUnconfirmed } from './work-end.ts';
 
 interface Nesting {
   readonly turn: NestedTurn;

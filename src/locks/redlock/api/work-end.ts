@@ -1,7 +1,7 @@
 /** Decides whether work has kept its lock to the end. `using` and `await using` share these checks, so they report the same losses. */
 import type { LockLost } from '../error.ts';
-import type { HeldLock } from './held-lock.ts';
-import type { Release } from './release.ts';
+import type { HeldLock } from '../hold/held-lock.ts';
+import type { Release } from '../hold/release.ts';
 
 interface Handle {
   readonly held: HeldLock;

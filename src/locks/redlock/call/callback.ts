@@ -3,11 +3,11 @@
 import { isError } from '../../../base/error.ts';
 import type { Timer } from '../../../base/world.ts';
 import type { Lock } from '../api/lock.ts';
+import { ensureHeldAtEnd } from '../api/work-end.ts';
 import { walkCauseChain } from '../failure/cause-chain.ts';
 import { nestedScopes } from '../hold/nested-turns.ts';
 import { lockScopes } from '../hold/scope.ts';
 import { LOCK_LOSS_GRACE_MS } from '../hold/supervisor.ts';
-import { ensureHeldAtEnd } from '../hold/work-end.ts';
 
 /** A function that runs while you hold a lock. Watch `lock.signal` to stop if the lock is lost. */
 export type LockCallback<T> = (lock: Lock) => Promise<T> | T;

@@ -7,9 +7,9 @@
  */
 
 import type { Lock } from '../api/lock.ts';
+import { findLossAtRelease, isUnconfirmed } from '../api/work-end.ts';
 import type { Release } from '../hold/release.ts';
 import { startRenewal } from '../hold/renewal.ts';
-import { findLossAtRelease, isUnconfirmed } from '../hold/work-end.ts';
 import { type LockOptions, replyTimeoutMs } from '../option.ts';
 import { acquireRequest } from '../script/acquire.ts';
 import type { RunningWork } from '../shutdown/running-work.ts';

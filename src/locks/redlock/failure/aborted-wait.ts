@@ -2,16 +2,10 @@
  * Remembers what was in the way of the calls that a signal has ended. Such a call rejects with the signal's reason, which
  * belongs to the application and may be shared by many calls, so the evidence is stored beside it.
  */
+import { getCrossCopyMap } from '../../../base/error.ts';
 
 /** Maps a signal, and also its reason, to the first refusal of each resource. */
-type AbortedWaits = WeakMap<object, Map<string, Error>>;
-
-/** The map is global, because the error handler may use another copy of this package. */
-const ABORTED_WAITS = /* @__PURE__ */ Symbol.for('tidelock.abortedWaits');
-
-function getAbortedWaits(): AbortedWaits {
-  return ((globalThis as { [ABORTED_WAITS]?: AbortedWaits })[ABORTED_WAITS] ??= new WeakMap());
-}
+const getAbortedWaits = () => getCrossCopyMap<Map<string, Error>>('abortedWaits');
 
 /** Does nothing unless the signal has aborted. `explain` is only called if a resource has no refusal yet. */
 export function recordAbortedWait(
