@@ -2,28 +2,24 @@
  * Builds the published types. tsc writes a declaration file for each source, without `@internal` members, and tsup joins
  * them. Given the sources instead, tsup would compile everything again for each entry point.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build, type Format } from 'tsup';
+import type { Format, Options } from 'tsup';
 
 /** Users may not have these packages, so their imports get a `@ts-ignore`, which `skipLibCheck: false` needs. */
 const OPTIONAL_PACKAGES = ['fast-check', 'ioredis', 'redis'];
 const OPTIONAL_IMPORT = new RegExp(`^import .* from '(${OPTIONAL_PACKAGES.join('|')})';$`, 'gm');
 
 /** @param entries the names of files in src/, without their extension */
-export async function buildDeclarations(
-  entries: readonly string[],
-  outDir: string,
-  format: Format[],
-): Promise<void> {
+export function buildDeclarations(entries: readonly string[], outDir: string, format: Format[]): void {
   const stage = mkdtempSync(join(tmpdir(), 'tidelock-declarations-'));
   try {
     emitDeclarations(entries, stage);
     const entry = Object.fromEntries(entries.map((name) => [name, join(stage, `${name}.d.ts`)]));
-    await build({
+    joinDeclarations({
       config: false,
       silent: true,
       entry,
@@ -44,6 +40,17 @@ export async function buildDeclarations(
   }
 }
 
+/**
+ * Runs tsup in a child process, because it only prints its warnings. They mean that users who compile with `declaration` can't
+ * name one of our types.
+ */
+function joinDeclarations(options: Options): void {
+  const program = `require('tsup').build(${JSON.stringify(options)})`;
+  const { status, stderr } = spawnSync(process.execPath, { input: program, encoding: 'utf8' });
+  if (status !== 0 || stderr.includes('[plugin dts]'))
+    throw new Error(`The published types are faulty:\n${stderr}`);
+}
+
 function emitDeclarations(entries: readonly string[], outDir: string): void {
   const project = {
     extends: resolve('build/declaration.tsconfig.json'),
@@ -56,5 +63,5 @@ function emitDeclarations(entries: readonly string[], outDir: string): void {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const { CALLED, ENTRIES } = await import('../tsup.config.ts');
-  await buildDeclarations([...Object.keys({ ...ENTRIES, ...CALLED }), 'vitest'], 'dist', ['esm', 'cjs']);
+  buildDeclarations([...Object.keys({ ...ENTRIES, ...CALLED }), 'vitest'], 'dist', ['esm', 'cjs']);
 }

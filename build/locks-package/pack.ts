@@ -78,7 +78,7 @@ async function buildCode(): Promise<void> {
 
 /** The types of the ES modules re-export those of CommonJS, which halves their size. */
 async function buildTypes(): Promise<void> {
-  await buildDeclarations(ENTRIES, dist, ['cjs']);
+  buildDeclarations(ENTRIES, dist, ['cjs']);
   for (const path of globSync('*.d.cts', { cwd: dist }).map((name) => join(dist, name)))
     writeFileSync(path, indentWithTabs(readFileSync(path, 'utf8'), 4));
   writeFileSync(join(dist, 'redlock.d.ts'), "export * from './redlock.cjs';\n");

@@ -6,6 +6,8 @@ export interface PublicTypeFaults {
   readonly unnamed: readonly ts.Symbol[];
   /** Optional properties that users pass, and that reject `undefined` under `exactOptionalPropertyTypes`. */
   readonly exact: readonly ts.Declaration[];
+  /** The number of interfaces and classes that the walk has reached. */
+  readonly checkedCount: number;
 }
 
 /** `'in'` for a value that the user passes to tidelock, and `'out'` for one that the user receives. */
@@ -37,7 +39,11 @@ export function findPublicTypeFaults(entries: readonly string[], root: string): 
     if (symbol.flags & ts.SymbolFlags.Value) walk.visit(checker.getTypeOfSymbol(symbol), 'out');
     if (symbol.flags & ts.SymbolFlags.Type) walk.visit(checker.getDeclaredTypeOfSymbol(symbol), 'unknown');
   }
-  return { unnamed: [...walk.named].filter((each) => !exported.has(each)), exact: [...walk.exact] };
+  return {
+    unnamed: [...walk.named].filter((each) => !exported.has(each)),
+    exact: [...walk.exact],
+    checkedCount: walk.named.size,
+  };
 }
 
 class TypeWalk {
