@@ -138,9 +138,10 @@ function withBorrowing(transport: Transport, owner: NodeRedis, hooks: Hooks): Tr
       if (!isWrapped(owner, 'EVALSHA')) return TYPE_MAPPING;
       // A call for Buffers may bypass a wrapper, so it is only made if a single client turns out to have a mapping.
       if (unwrapView(owner).isOpen !== true) return undefined;
-      return (pendingOption = borrow(async () => findMappingOption(typeMapping)).finally(
-        () => (pendingOption = undefined),
-      ));
+      pendingOption = borrow(async () => {})
+        .then(() => findMappingOption(typeMapping))
+        .finally(() => (pendingOption = undefined));
+      return pendingOption;
     },
   };
 }
