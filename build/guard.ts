@@ -11,7 +11,7 @@ export async function writeGuard(directory: string): Promise<void> {
     platform: 'node',
     // The guard also loads in tools that bring their own, older Node.
     target: 'node20',
-    minifyWhitespace: true,
-    minifySyntax: true,
+    // A restricted process gets the code in `NODE_OPTIONS`, which Windows limits to 32,767 characters.
+    minify: true,
   });
 }

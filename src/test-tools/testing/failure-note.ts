@@ -75,6 +75,11 @@ export function joinRun({ TIDELOCK_RUN }: NodeJS.ProcessEnv): void {
   else if (isMainThread && mainGlobal.process.send === undefined) ownRun();
 }
 
+/** Stops recording, for a command whose failures say nothing about its connections. */
+export function leaveRun(): void {
+  state.isEnabled = false;
+}
+
 /**
  * Makes this process the owner of a run with several processes, and returns the directory that they must use.
  *

@@ -9,7 +9,7 @@ import { currentRealm } from '../intercept/base/test-realm.ts';
 import { redirectLibraries } from '../intercept/module-hook.ts';
 import { hookSockets } from '../intercept/socket-hook.ts';
 import { joinRun, recordBlocked, recordRefusal } from './failure-note.ts';
-import { addFlags, type Child, hookChildProcesses, hookThreads } from './guard/child-hook.ts';
+import { addFlags, hookChildren } from './guard/child-hook.ts';
 import { WorkerRouter } from './router.ts';
 import { ServersConfig } from './servers-config.ts';
 import { ParentThreadLink } from './worker-thread.ts';
@@ -68,8 +68,7 @@ export function redirectProcess({ path, ports, addresses, flag, runDirectory }: 
   redirectLibraries(() => findRegistration(undefined)?.router);
   hookSockets();
   // A restricted child can't load this hook, so it is only guarded.
-  const addHook = ({ nodeOptions, mayBeRestricted }: Child): string =>
-    mayBeRestricted ? nodeOptions : addFlags(nodeOptions, [flag]);
-  hookChildProcesses(addHook);
-  hookThreads(addHook);
+  hookChildren(({ nodeOptions, mayBeRestricted }) =>
+    mayBeRestricted ? {} : { env: { NODE_OPTIONS: addFlags(nodeOptions, [flag]) } },
+  );
 }

@@ -1,7 +1,7 @@
 /** Tests can't send commands to a Redis server that they didn't start, however they are run. */
 
 import { spawn } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
@@ -193,6 +193,34 @@ describe.concurrent.each(['register.cjs', 'ioredis.cjs', 'redis.cjs'])('%s', (en
     );
     expect(stdout).toBe('blocked\nblocked\n');
   });
+});
+
+describe.concurrent('a program that has nothing to do with Redis', () => {
+  it('starts a thread, although NODE_OPTIONS has flags that only a process can have', async () => {
+    const source = `new (require('worker_threads').Worker)(${JSON.stringify(send('FLUSHALL'))}, { eval: true, env: { NODE_OPTIONS: '--title app --use-openssl-ca' } })`;
+    expect((await run(['exec', ...node(source)])).stdout).toBe('blocked\n');
+  });
+
+  it.skipIf(IS_WINDOWS)(
+    "passes a child's own variables and NODE_OPTIONS through the wrapper of node",
+    async () => {
+      const source = `const env = { PATH: process.env.PATH, NODE_OPTIONS: '--title=app', 'INPUT_MY-NAME': 'value' };
+      require('child_process').spawnSync('env', ['node', '-p', 'process.title + process.env["INPUT_MY-NAME"]'], { env, stdio: 'inherit' })`;
+      expect((await runNode(`require(${built('register.cjs')}); ${source}`)).stdout).toBe('appvalue\n');
+    },
+  );
+
+  it.skipIf(IS_WINDOWS)('leaves no wrappers behind if it is killed', async () => {
+    const temporary = createTemporaryDirectory();
+    const source = `process.env.TMPDIR = ${JSON.stringify(temporary)}; require(${built('register.cjs')});
+      require('child_process').execSync('command -v node', { stdio: 'inherit' }); process.kill(process.pid, 'SIGKILL')`;
+    expect((await runNode(source)).stdout).toContain(temporary);
+    await expect.poll(() => readdirSync(temporary)).toEqual([]);
+  });
+});
+
+it("the guard's code fits in a variable on Windows, for a process that can't read its file", () => {
+  expect(readFileSync(JSON.parse(built('guard.cjs')), 'base64').length).toBeLessThan(30_000);
 });
 
 it("a test's passthrough servers are open to its child processes", async () => {

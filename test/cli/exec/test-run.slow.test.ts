@@ -54,6 +54,13 @@ describe.concurrent.each(['exec', ...sampleCases(['fuzz', 'coverage', 'profile',
       );
     });
 
+    it('suggests --port if one client uses REDIS_URL, and another one is refused there', async () => {
+      const free = await freePort();
+      const body = `await new Redis(env.REDIS_URL).eval("return redis.call('GET', KEYS[1])", 1, 'n');
+        await new Promise((done) => new Redis(${free}).on('error', done)); process.exit(1)`;
+      expect((await run([command, ...node(body)], free)).stderr).toContain(`add --port ${free}.`);
+    });
+
     it("doesn't suggest --port if the tests fail on a script that ran on tidelock", async () => {
       const body = `await new Redis(env.REDIS_URL).eval("return redis.call('GET')", 0).catch(() => console.log(6 * 7)); process.exit(1)`;
       const { stdout, stderr } = await run([command, ...node(body)], await freePort());

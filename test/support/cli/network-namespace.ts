@@ -14,6 +14,8 @@ export type Origin = keyof typeof HOSTS;
 const IS_ROOT = process.getuid?.() === 0;
 const SETUP = `ip link set lo up && ip address add ${HOSTS.remote}/32 dev lo && exec "$@"`;
 const UNSHARE_ARGS = [IS_ROOT ? '-n' : '-rn', 'sh', '-c', SETUP, 'sh'];
+/** Runs the command that follows in a new namespace. */
+export const IN_NEW_NAMESPACE: readonly [string, ...string[]] = ['unshare', ...UNSHARE_ARGS];
 const FORWARDER = `
 const net = require('node:net');
 for (const { path, host, port } of JSON.parse(process.argv[1]))

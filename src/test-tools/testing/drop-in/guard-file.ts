@@ -1,9 +1,8 @@
 /** A module mock only replaces one package, so the test file that uses it is guarded for as long as it runs. */
 import { currentRealm, haveTestsEnded } from '../../intercept/base/test-realm.ts';
 import { servers } from '../global-servers.ts';
-import { GUARD_FILE } from '../guard/children.ts';
 import { guardTestFile } from '../guard/guard.ts';
-import { resolveTidelockFile } from '../tidelock-file.ts';
+import { findGuardFile } from '../tidelock-file.ts';
 
 export function guardMockingFile(): void {
   const realm = currentRealm();
@@ -13,7 +12,7 @@ export function guardMockingFile(): void {
   guardTestFile(
     {
       environment: process.env,
-      findFile: () => resolveTidelockFile(GUARD_FILE),
+      findFile: findGuardFile,
       listOwnServers: () => servers.listListeningAddresses(),
     },
     () => !haveTestsEnded(realm) && findVitestFile() === file,

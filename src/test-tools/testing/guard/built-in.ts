@@ -11,6 +11,7 @@ import { mainGlobal, oncePerProcess } from '../../intercept/base/realm.ts';
 interface BuiltIns {
   child_process: typeof import('node:child_process');
   net: typeof import('node:net');
+  os: typeof import('node:os');
   worker_threads: typeof import('node:worker_threads');
   /** The trial's module, which is one line long and rarely used. */
   'path/win32': unknown;

@@ -10,51 +10,65 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
 import { tryOrUndefined } from '../../../base/error.ts';
 import { loadBuiltIn } from './built-in.ts';
+import { withoutChildHooks } from './child-hook.ts';
 
-const FIRST_EPHEMERAL_PORT = 32_768;
+export const FIRST_EPHEMERAL_PORT = 32_768;
 /** The state of a listener in `/proc/net/tcp`. */
 const TCP_LISTEN_STATE = '0A';
 /** The flags of a listener in `/proc/net/unix`. */
 const UNIX_ACCEPT_FLAGS = '00010000';
 /** The peer of a listener in netstat's table: `*.*` on macOS, `0.0.0.0:0` on Windows, and `:::*` on Linux. */
 const NO_PEER_PATTERN = /^\*\.\*$|:[0*]$/;
-const NETSTAT_TIMEOUT_MS = 10_000;
-const NETSTAT_MAX_BYTES = 2 ** 26;
+const PROGRAM_TIMEOUT_MS = 10_000;
+const MAX_OUTPUT_BYTES = 2 ** 26;
 
 /**
  * Returns undefined if the operating system doesn't tell.
  * @param exceptInodes the sockets to leave out, on Linux
  */
 export function listListeners(exceptInodes: readonly string[] = []): readonly string[] | undefined {
-  const read = (name: string) => tryOrUndefined(() => readFileSync(`/proc/net/${name}`, 'utf8'));
-  const tcp = process.platform === 'linux' ? read('tcp') : undefined;
-  if (tcp !== undefined)
-    return parseProcTables(`${tcp}${read('tcp6') ?? ''}`, read('unix') ?? '', exceptInodes);
-  const table = tryOrUndefined(() =>
-    loadBuiltIn('child_process').execFileSync('netstat', ['-an'], {
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'ignore'],
-      timeout: NETSTAT_TIMEOUT_MS,
-      maxBuffer: NETSTAT_MAX_BYTES,
-      windowsHide: true,
-    }),
-  );
-  return parseNetstat(table ?? '');
-}
-
-function parseProcTables(tcp: string, unix: string, exceptInodes: readonly string[]): readonly string[] {
-  const ports = splitTable(tcp)
-    .filter((row) => row[3] === TCP_LISTEN_STATE && !exceptInodes.includes(row[9] ?? ''))
-    .map((row) => {
-      const port = Number.parseInt(row[1]!.slice(-4), 16);
-      return port < FIRST_EPHEMERAL_PORT ? `${port}` : `${port}-${row[9]}`;
-    });
-  const paths = splitTable(unix)
+  const tcp = readTcpListeners();
+  if (tcp === undefined) return parseNetstat(readProgramOutput('netstat', ['-an']));
+  const ports = tcp
+    .filter(({ inode }) => !exceptInodes.includes(inode))
+    .map(({ port, inode }) => (port < FIRST_EPHEMERAL_PORT ? `${port}` : `${port}-${inode}`));
+  const paths = splitTable(readProcTable('unix') ?? '')
     .filter((row) => row[3] === UNIX_ACCEPT_FLAGS && !exceptInodes.includes(row[6] ?? ''))
     .map((row) => row.slice(7).join(' '))
     // Redis can't listen on an abstract socket.
     .filter((path) => path !== '' && !path.startsWith('@'));
   return [...new Set([...ports, ...paths.map(identifyListedPath)])];
+}
+
+/** Returns the inodes of the sockets that listen on a port, or undefined on other systems than Linux. */
+export function listPortInodes(port: number): readonly string[] | undefined {
+  return readTcpListeners()?.flatMap((each) => (each.port === port ? each.inode : []));
+}
+
+/** Returns an empty string if the program fails. */
+export function readProgramOutput(program: string, args: readonly string[]): string {
+  const run = () =>
+    loadBuiltIn('child_process').execFileSync(program, args, {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'ignore'],
+      timeout: PROGRAM_TIMEOUT_MS,
+      maxBuffer: MAX_OUTPUT_BYTES,
+      windowsHide: true,
+    });
+  return tryOrUndefined(() => withoutChildHooks(run)) ?? '';
+}
+
+function readTcpListeners(): readonly { readonly port: number; readonly inode: string }[] | undefined {
+  const tcp = readProcTable('tcp');
+  if (tcp === undefined) return undefined;
+  return splitTable(`${tcp}${readProcTable('tcp6') ?? ''}`)
+    .filter((row) => row[3] === TCP_LISTEN_STATE)
+    .map((row) => ({ port: Number.parseInt(row[1]!.slice(-4), 16), inode: row[9] ?? '' }));
+}
+
+function readProcTable(name: string): string | undefined {
+  if (process.platform !== 'linux') return undefined;
+  return tryOrUndefined(() => readFileSync(`/proc/net/${name}`, 'utf8'));
 }
 
 /**
@@ -85,12 +99,12 @@ export function includesPort(listeners: readonly string[], port: number): boolea
 /** Whether the server on a Unix socket is in an earlier list. */
 export function includesPath(listeners: readonly string[], path: string): boolean {
   const real = resolveLinks(path);
-  return [real, basename(real)].some((each) => listeners.includes(hashPath(each)));
+  return [real, basename(real)].some((each) => listeners.includes(hashText(each)));
 }
 
 /** The tables don't say which directory a relative path starts from, so it stands for every socket with that name. */
 function identifyListedPath(path: string): string {
-  return hashPath(isAbsolute(path) ? resolveLinks(path) : basename(path));
+  return hashText(isAbsolute(path) ? resolveLinks(path) : basename(path));
 }
 
 function resolveLinks(path: string): string {
@@ -98,10 +112,10 @@ function resolveLinks(path: string): string {
 }
 
 /** FNV-1a. Loading `node:crypto` would slow down every process. */
-function hashPath(path: string): string {
+export function hashText(text: string): string {
   let hash = 0x811c9dc5;
-  for (let index = 0; index < path.length; index++)
-    hash = Math.imul(hash ^ path.charCodeAt(index), 0x01000193);
+  for (let index = 0; index < text.length; index++)
+    hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
   return `u${(hash >>> 0).toString(36)}`;
 }
 

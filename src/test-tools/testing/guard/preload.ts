@@ -1,4 +1,10 @@
 /** The source of `guard.cjs`, which `NODE_OPTIONS` loads into every Node process of a guarded run. Keep it small. */
+
 import { guardProcess } from './guard.ts';
+import { isCliCallAllowed } from './redis-cli.ts';
 
 guardProcess(__filename);
+
+// The wrapper of redis-cli runs this file as a program.
+if (typeof module === 'object' && require.main === module && !isCliCallAllowed(process.argv.slice(2)))
+  process.exitCode = 1;

@@ -1,11 +1,12 @@
 /** Records which code in this thread the guard applies to. All realms and all copies of the package share the record. */
 import { oncePerProcess } from '../../intercept/base/realm.ts';
 import { findRegistration } from '../../intercept/base/registration.ts';
+import type { Child } from './child-hook.ts';
 import type { GuardRule } from './rule.ts';
 import { allow, readPassthrough } from './rule.ts';
 
-/** The code that a guard covers: a whole process, the code that is redirected, or a test file with a module mock. */
-export type ScopeKind = 'process' | 'redirected' | 'mock';
+/** The code that a guard covers: a whole process, the code that is redirected, a test file with a module mock, or `explore`. */
+export type ScopeKind = 'process' | 'redirected' | 'mock' | 'explore';
 
 export interface Scope {
   readonly rule: GuardRule;
@@ -16,12 +17,16 @@ export interface Scope {
   /** Returns the addresses of servers that tidelock may have started for the tests before the guard was loaded. */
   listOwnServers?(): readonly string[];
   /** @param argument an object that the calling code has created, which reveals its realm */
-  coversSocket(argument: unknown): boolean;
-  /** @param forkedFile the module that the child runs, if it is started with `fork` */
-  coversChild(argument: unknown, forkedFile: string | undefined): boolean;
+  covers(argument: unknown): boolean;
+  /** Whether a child of the covered code is guarded in another way, or not at all. */
+  skipsChild?(child: Child): boolean;
 }
 
 export const scopes = oncePerProcess('guard scopes', () => new Map<ScopeKind, Scope>());
+
+export function findScope(argument: unknown): Scope | undefined {
+  return [...scopes.values()].find((each) => each.covers(argument));
+}
 
 /** Returns a scope's rule, with every server that the user has named for the calling code. */
 export function resolveRule({ rule }: Scope, argument: unknown): GuardRule {

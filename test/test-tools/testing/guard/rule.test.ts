@@ -2,9 +2,10 @@
 import { once } from 'node:events';
 import { symlinkSync } from 'node:fs';
 import { type AddressInfo, createServer, type ListenOptions } from 'node:net';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { addGuard } from '../../../../src/test-tools/testing/guard/children.ts';
+import { addGuard } from '../../../../src/test-tools/testing/guard/flags.ts';
 import { parseNetstat } from '../../../../src/test-tools/testing/guard/listeners.ts';
 import {
   createRule,
@@ -59,7 +60,18 @@ describe('a server is foreign', () => {
     ['::1', '::1', false],
   ])('if it is on another machine: from %s to %s, %s', (localAddress, remoteAddress, expected) => {
     const peer = { localAddress, remoteAddress, remotePort: 7000 };
-    expect(isForeign({ older: [], allowed: [] }, '', peer)).toBe(expected);
+    expect(isForeign({ rootPid: process.pid, older: [], allowed: [] }, '', peer)).toBe(expected);
+  });
+
+  it.each([
+    ['cache.invalid:40000', true],
+    ['127.cache.invalid:40000', true],
+    ['[2001:db8::2]:40000', true],
+    ['localhost:40000', false],
+    ['127.0.0.2:40000', false],
+    [`${hostname().toLowerCase()}:40000`, false],
+  ])("if a native client asks for a host that isn't this machine: %s, %s", (address, expected) => {
+    expect(isForeign({ rootPid: process.pid, older: [], allowed: [] }, address)).toBe(expected);
   });
 
   it("if it has port 6379, and the servers can't be listed", () => {
@@ -105,9 +117,12 @@ describe('TIDELOCK_PASSTHROUGH', () => {
     ['[::1]:*', 'localhost:7000', true],
     ['/run/redis.sock', '/run/redis.sock', true],
   ])('%s names %s: %s', (TIDELOCK_PASSTHROUGH, address, expected) => {
-    expect(isNamed({ older: [], allowed: readPassthrough({ TIDELOCK_PASSTHROUGH }) }, address)).toBe(
-      expected,
-    );
+    expect(
+      isNamed(
+        { rootPid: process.pid, older: [], allowed: readPassthrough({ TIDELOCK_PASSTHROUGH }) },
+        address,
+      ),
+    ).toBe(expected);
   });
 
   it.each(['cache:port', '*', '*:6379'])('must not contain %s', (entry) => {
@@ -117,10 +132,11 @@ describe('TIDELOCK_PASSTHROUGH', () => {
 
 it("a nested run keeps the outermost run's list, and adds the servers that it names", () => {
   const add = (nodeOptions: string, older: string[], allowed: string[]) =>
-    addGuard({ nodeOptions, mayBeRestricted: false }, '/a b/guard.cjs', { older, allowed });
+    addGuard({ nodeOptions, mayBeRestricted: false }, '/a b/guard.cjs', { rootPid: 1, older, allowed });
   const outer = add('--no-warnings', ['6379'], ['/a b/redis.sock']);
   expect(add(outer, ['6379'], ['/a b/redis.sock'])).toBe(outer);
   expect(findRule({ NODE_OPTIONS: add(outer, ['7000'], ['cache:*']) })).toEqual({
+    rootPid: 1,
     older: ['6379'],
     allowed: ['/a b/redis.sock', 'cache:*'],
   });
