@@ -52,8 +52,7 @@ function luaFilesFirst(a: FileDiagnostic, b: FileDiagnostic): number {
 function groupByCause(diagnostics: readonly FileDiagnostic[]): readonly (readonly FileDiagnostic[])[] {
   const linesByFile = new Map<string, readonly string[]>();
   const codeAt = ({ file, line, column }: FileDiagnostic): string => {
-    const lines = linesByFile.get(file) ?? readSourceOrEmpty(file).split(/\r?\n/);
-    linesByFile.set(file, lines);
+    const lines = linesByFile.getOrInsertComputed(file, () => readSourceOrEmpty(file).split(/\r?\n/));
     const text = lines[line - 1] ?? '';
     // In a string, escaped line breaks separate the lines of Lua.
     const code = `${text

@@ -104,11 +104,8 @@ export class MonitoredScripts {
    * Finds the line that calls a command. The result is cached, because a script may call a command thousands of times.
    */
   #findCommandLine(script: ScriptUsageState, command: ByteString): number {
-    const known = this.#commandLinesByScript.get(script) ?? new Map<ByteString, number>();
-    this.#commandLinesByScript.set(script, known);
-    const line = known.get(command) ?? findCommandLine(script.source, command);
-    known.set(command, line);
-    return line;
+    const known = this.#commandLinesByScript.getOrInsertComputed(script, () => new Map());
+    return known.getOrInsertComputed(command, () => findCommandLine(script.source, command));
   }
 }
 

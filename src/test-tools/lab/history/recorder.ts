@@ -105,12 +105,10 @@ export class Recorder {
 
   /** Returns the owner of a lock value: the call that first used it. */
   ownerOf(value: string, sender: SendingCall): string {
-    let owner = this.#ownerByValue.get(value);
-    if (owner === undefined) {
-      owner = this.#findWaiter(value, sender) ?? this.#nameOf(sender);
-      this.#ownerByValue.set(value, owner);
-    }
-    return owner;
+    return this.#ownerByValue.getOrInsertComputed(
+      value,
+      () => this.#findWaiter(value, sender) ?? this.#nameOf(sender),
+    );
   }
 
   /**

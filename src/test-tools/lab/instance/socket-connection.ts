@@ -19,12 +19,7 @@ export interface ClientEndpoint {
 const COMMAND_TABLE_CACHE = new WeakMap<Core, NameTable<Command>>();
 
 function commandTableOf(core: Core): NameTable<Command> {
-  let names = COMMAND_TABLE_CACHE.get(core);
-  if (names === undefined) {
-    names = new NameTable<Command>(core.commands);
-    COMMAND_TABLE_CACHE.set(core, names);
-  }
-  return names;
+  return COMMAND_TABLE_CACHE.getOrInsertComputed(core, () => new NameTable<Command>(core.commands));
 }
 
 export function openConnection(core: Core, { addr, laddr, send, end }: ClientEndpoint): Connection {

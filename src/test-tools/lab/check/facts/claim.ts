@@ -242,12 +242,7 @@ export class ClaimTracker {
   }
 
   #openHoldsOf(client: string): Set<MutableGrantedLock> {
-    let open = this.#holdsByClient.get(client);
-    if (open === undefined) {
-      open = new Set();
-      this.#holdsByClient.set(client, open);
-    }
-    return open;
+    return this.#holdsByClient.getOrInsertComputed(client, () => new Set());
   }
 }
 

@@ -163,9 +163,7 @@ export class KeyTracker {
   }
 
   #openLifetimesOf(instance: string): Set<MutableKeyLifetime> {
-    let lifetimes = this.#openByInstance.get(instance);
-    if (lifetimes === undefined) this.#openByInstance.set(instance, (lifetimes = new Set()));
-    return lifetimes;
+    return this.#openByInstance.getOrInsertComputed(instance, () => new Set());
   }
 }
 

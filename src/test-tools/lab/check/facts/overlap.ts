@@ -38,13 +38,7 @@ export function* iterateClaimStarts(
 
 /** Groups locks by resource, keeping the order in which they were granted. */
 export function groupByResource(holds: readonly GrantedLock[]): ReadonlyMap<string, readonly GrantedLock[]> {
-  const groups = new Map<string, GrantedLock[]>();
-  for (const hold of holds) {
-    const group = groups.get(hold.acquireEvent.resource);
-    if (group === undefined) groups.set(hold.acquireEvent.resource, [hold]);
-    else group.push(hold);
-  }
-  return groups;
+  return Map.groupBy(holds, (hold) => hold.acquireEvent.resource);
 }
 
 /** Returns the starts and ends of all claims in order. Ends sort first on a tie, so adjacent claims don't overlap. */

@@ -18,8 +18,7 @@ export const bypassChecker: Checker = {
     for (const { call, isStart } of listWaitBoundaries(facts)) {
       const { resources = [call.resource] } = call.requestEvent as EventOf<'acquire'>;
       for (const resource of resources) {
-        let queue = waiting.get(resource);
-        if (queue === undefined) waiting.set(resource, (queue = new Map()));
+        const queue = waiting.getOrInsertComputed(resource, () => new Map());
         // Only track callers that wait for a single resource. A caller that wants several needs them all at once, so
         // others may legitimately overtake it on any one of them.
         if (isStart && resources.length === 1) queue.set(call, 0);
