@@ -3,7 +3,8 @@
  * throughout, because a script may return binary data.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
-import { isArrayReply, type Reply } from '../../base/reply.ts';
+import { formatG } from '../../base/number/number.ts';
+import { isArrayReply, MapReply, type Reply, SetReply } from '../../base/reply.ts';
 import { quoteArgument } from '../../base/split-arguments.ts';
 import { ReplyWriter } from './encoder.ts';
 import { ReplyDecoder } from './reply-decoder.ts';
@@ -24,6 +25,15 @@ export function toResp2Reply(reply: Reply): Reply {
   return decoder.next() ?? null;
 }
 
+/** Formats a reply as redis-cli shows it to a client of this protocol version, without a trailing newline. */
+export function formatReceivedReply(reply: Reply, resp: 2 | 3): string {
+  try {
+    return formatReply(resp === 2 ? toResp2Reply(reply) : reply, { raw: false }).trimEnd();
+  } catch (error) {
+    return `This reply can't be shown: ${(error as Error).message}.`;
+  }
+}
+
 /** Formats a reply, with a trailing newline. */
 export function formatReply(reply: Reply, { raw }: ReplyTextOptions): ByteString {
   return bytes(raw ? `${formatRaw(reply)}\n` : formatPretty(reply, ''));
@@ -36,16 +46,29 @@ function formatRaw(reply: Reply): string {
 
 function formatPretty(reply: Reply, indent: string): string {
   const shown = toDisplayForm(reply);
-  return 'raw' in shown ? `${shown.pretty ?? shown.raw}\n` : formatPrettyItems(shown, indent);
+  if ('raw' in shown) return `${shown.pretty ?? shown.raw}\n`;
+  const kind = reply instanceof MapReply ? 'hash' : reply instanceof SetReply ? 'set' : 'array';
+  return formatPrettyItems(shown, kind, indent);
 }
 
-function formatPrettyItems(items: readonly Reply[], indent: string): string {
-  if (items.length === 0) return '(empty array)\n';
-  const width = String(items.length).length;
+/** The character that follows an item's number. */
+const LABEL_ENDINGS = { array: ')', set: '~', hash: '#' } as const;
+
+function formatPrettyItems(
+  items: readonly Reply[],
+  kind: keyof typeof LABEL_ENDINGS,
+  indent: string,
+): string {
+  if (items.length === 0) return `(empty ${kind})\n`;
+  const itemsPerRow = kind === 'hash' ? 2 : 1;
+  const width = String(items.length / itemsPerRow).length;
+  const inner = indent + ' '.repeat(width + 2);
   return items
     .map((item, i) => {
-      const label = `${String(i + 1).padStart(width)}) `;
-      return `${i === 0 ? '' : indent}${label}${formatPretty(item, `${indent}${' '.repeat(label.length)}`)}`;
+      const text = formatPretty(item, inner);
+      if (i % itemsPerRow === 1) return text.trimEnd().includes('\n') ? `\n${inner}${text}` : text;
+      const label = `${String(i / itemsPerRow + 1).padStart(width)}${LABEL_ENDINGS[kind]} `;
+      return `${i === 0 ? '' : indent}${label}${kind === 'hash' ? `${text.trimEnd()} => ` : text}`;
     })
     .join('');
 }
@@ -73,10 +96,12 @@ function toDisplayForm(reply: Reply): ScalarText | readonly Reply[] {
       return { raw: reply.text };
     case 'error':
       return { raw: reply.text, pretty: `(error) ${reply.text}` };
-    case 'double':
-      return { raw: `${reply.value}`, pretty: `(double) ${reply.value}` };
+    case 'double': {
+      const raw = reply.text ?? formatG(reply.value, 17);
+      return { raw, pretty: `(double) ${raw}` };
+    }
     case 'big-number':
-      return { raw: reply.digits };
+      return { raw: reply.digits, pretty: `(big number) ${reply.digits}` };
     case 'map':
       return reply.flat;
     case 'set':

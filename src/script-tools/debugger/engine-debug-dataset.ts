@@ -5,7 +5,7 @@
 import type { ByteString } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
 import { RealWorld } from '../../base/world.ts';
-import { SYNCHRONOUS_PEER } from '../../embedded/core/client/session.ts';
+import { type Session, SYNCHRONOUS_PEER } from '../../embedded/core/client/session.ts';
 import type { Effect } from '../../embedded/core/command/effect.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import type { ScriptMode } from '../../embedded/core/port/function-runner.ts';
@@ -13,22 +13,21 @@ import { ScriptCommandRunner } from '../../embedded/core/run/script-command-runn
 import type { Engine } from '../../embedded/engine/engine.ts';
 import type { DebugDataset } from '../../embedded/scripting/debugger/replay.ts';
 import type { HostCommand, ScriptHost } from '../../embedded/scripting/host.ts';
+import { openCallerSession } from './apply-context.ts';
+import type { CallContext } from './call-context.ts';
 
-/** The user, database and mode with which the script was called. */
-export interface ScriptCallContext {
+/** The caller, and the restrictions that result from its command and the script's flags. */
+export interface ScriptCallContext extends CallContext {
   readonly mode: ScriptMode;
-  /** The database index. Default 0. */
-  readonly db?: number | undefined;
-  /** The name of an ACL user. By default, the script runs unrestricted. */
-  readonly user?: ByteString | undefined;
 }
 
 export class EngineDebugDataset implements DebugDataset {
   readonly #original: Engine;
-  readonly #context: ScriptCallContext;
+  readonly context: ScriptCallContext;
   readonly #print: (text: string) => void;
   #copiedEngine: Engine;
-  host: ScriptHost;
+  #reader: NonAtomicScriptHost | undefined;
+  host: NonAtomicScriptHost;
   effects: readonly Effect[] = [];
 
   /**
@@ -37,7 +36,7 @@ export class EngineDebugDataset implements DebugDataset {
    */
   constructor(original: Engine, context: ScriptCallContext, print: (text: string) => void) {
     this.#original = original;
-    this.#context = context;
+    this.context = context;
     this.#print = print;
     this.#copiedEngine = original.fork();
     this.host = this.#newHost();
@@ -49,11 +48,31 @@ export class EngineDebugDataset implements DebugDataset {
     this.host = this.#newHost();
   };
 
-  #newHost(): ScriptHost {
+  get db(): number {
+    return this.host.scriptSession.db.index;
+  }
+
+  /** Runs a read-only command in any database, whatever the script has selected or its user may read. */
+  read(db: number, argv: readonly ByteString[]): Reply {
+    const { core } = this.#copiedEngine;
+    this.#reader ??= new NonAtomicScriptHost(core, { mode: { readonly: true } }, this.#print);
+    this.#reader.scriptSession.db = core.keyspace.databases[db]!;
+    return this.#reader.call(argv, 2);
+  }
+
+  /** The indexes of the databases that contain keys. */
+  get usedDatabases(): readonly number[] {
+    return this.#copiedEngine.core.keyspace.databases
+      .filter(({ size }) => size > 0)
+      .map(({ index }) => index);
+  }
+
+  #newHost(): NonAtomicScriptHost {
+    this.#reader = undefined;
     const effects: Effect[] = [];
     this.effects = effects;
     this.#copiedEngine.on('effect', (group) => void effects.push(...group));
-    return new NonAtomicScriptHost(this.#copiedEngine.core, this.#context, this.#print);
+    return new NonAtomicScriptHost(this.#copiedEngine.core, this.context, this.#print);
   }
 }
 
@@ -64,22 +83,21 @@ export class EngineDebugDataset implements DebugDataset {
 class NonAtomicScriptHost implements ScriptHost {
   readonly #core: Core;
   readonly #caller: ScriptCommandRunner;
+  readonly #callerSession: Session;
+  readonly scriptSession: Session;
   readonly #clock = new RealWorld();
   readonly #print: (text: string) => void;
 
-  constructor(core: Core, { mode, db = 0, user }: ScriptCallContext, print: (text: string) => void) {
+  constructor(core: Core, context: ScriptCallContext, print: (text: string) => void) {
     this.#core = core;
     this.#print = print;
     const { ctx } = core.executor;
     this.#caller = new ScriptCommandRunner(core, ctx);
-    const session = core.clients.open(SYNCHRONOUS_PEER);
-    session.db = core.keyspace.databases[db] ?? session.db;
-    session.user = user === undefined ? undefined : core.users.find(user);
-    session.refreshGuardFlags();
-    ctx.session = session;
-    ctx.client = session;
-    ctx.db = session.db;
-    this.#caller.enterScript(mode);
+    this.#callerSession = openCallerSession(core, SYNCHRONOUS_PEER, context);
+    ctx.session = this.#callerSession;
+    ctx.db = this.#callerSession.db;
+    this.#caller.enterScript(context.mode);
+    this.scriptSession = ctx.session;
   }
 
   get compat(): ScriptHost['compat'] {
@@ -92,7 +110,11 @@ class NonAtomicScriptHost implements ScriptHost {
 
   call(argv: readonly ByteString[], resp: 2 | 3): Reply {
     let reply: Reply = null;
-    this.#core.executor.runInternalWork(() => {
+    const { executor } = this.#core;
+    // Two hosts may take turns on one engine.
+    executor.ctx.session = this.scriptSession;
+    executor.ctx.client = this.#callerSession;
+    executor.runInternalWork(() => {
       reply = this.#caller.call(argv, resp);
     });
     return reply;

@@ -9,14 +9,16 @@ import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import { type ScriptCaller, takeRecordedCaller } from '../../base/debug/script-caller.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
+import type { User } from '../../embedded/core/acl/user.ts';
 import type { Effect } from '../../embedded/core/command/effect.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import type { Config } from '../../embedded/core/parameter/config.ts';
 import { findFunction } from '../../embedded/core/port/function-runner.ts';
 import type { CalledScript, ScriptObserver } from '../../embedded/engine/script/observer.ts';
-import { writeRdbSync } from '../../embedded/persistence/snapshot/dataset-writer.ts';
+import { RdbEncoder } from '../../embedded/persistence/snapshot/rdb-encoder.ts';
 import { ReplyDecoder } from '../../embedded/wire/reply-decoder.ts';
 import { applyEffects } from './apply-effects.ts';
+import type { CallContext } from './call-context.ts';
 import { CallDirectory } from './call-directory.ts';
 
 export interface ForwardedCall {
@@ -26,17 +28,11 @@ export interface ForwardedCall {
   readonly source: ByteString;
   readonly keys: readonly ByteString[];
   readonly args: readonly ByteString[];
-  /** Whether the call is read-only. */
-  readonly isReadonly: boolean;
-  readonly random: CalledScript['random']['state'];
+  readonly context: CallContext;
   /** The PID of the engine's process, which waits for the result. */
   readonly process: number;
   readonly caller?: ScriptCaller;
   readonly nowMs: number;
-  readonly db: number;
-  /** The caller's ACL user and its rules, if that user is restricted. */
-  readonly user?: { readonly name: ByteString; readonly rules: string };
-  readonly config: Partial<Config>;
   /**
    * The server version that the engine emulates. If undefined, the engine behaves like Redis 7.0, and also has the
    * commands of newer versions.
@@ -64,28 +60,57 @@ export function forwardCallsTo(path: string, core: Core): ScriptObserver {
     const caller = takeRecordedCaller(call.scriptArgs.argv.slice(call.scriptArgs.firstKeyIndex));
     if (!directory.shouldIntercept(call.name)) return undefined;
     const forwarded = { ...toForwardedCall(core, call), caller };
-    const outcome = directory.sendCallAndWait<CallOutcome>(forwarded, writeRdbSync(core));
+    const outcome = directory.sendCallAndWait<CallOutcome>(forwarded, writeCallData(core));
     if (outcome === undefined) return undefined;
     return { reply: applyEffects(core, outcome.effects) ?? decodeReply(outcome.reply) };
   };
   return { onCall };
 }
 
-function toForwardedCall(core: Core, { kind, name, scriptArgs, mode, random }: CalledScript): ForwardedCall {
+export function toForwardedCall(
+  core: Core,
+  { kind, name, scriptArgs, mode, random }: CalledScript,
+): ForwardedCall {
   const { argv, firstKeyIndex, firstArgIndex } = scriptArgs;
   const { ctx } = core.executor;
-  const { user } = ctx.session;
   const { release, server } = core.compat;
   return {
-    ...{ kind, name, source: sourceOf(core, kind, name), process: process.pid, random: random.state },
+    ...{ kind, name, source: sourceOf(core, kind, name), process: process.pid },
     keys: argv.slice(firstKeyIndex, firstArgIndex),
     args: argv.slice(firstArgIndex),
-    isReadonly: mode.readonly,
     nowMs: core.keyspace.nowMs(),
-    db: ctx.db.index,
-    ...(user !== undefined && !user.isUnrestricted && { user: { name: user.name, rules: user.describe() } }),
-    config: { ...core.config, ...DEBUG_COPY_SETTINGS },
+    context: {
+      isReadonly: mode.readonly,
+      db: ctx.db.index,
+      resp: ctx.client.resp,
+      user: describeUser(ctx.session.user),
+      isUpstash: ctx.client.isUpstash,
+      random: random.state,
+      config: { ...core.config, ...DEBUG_COPY_SETTINGS },
+    },
     ...(release !== undefined && { compat: server }),
+  };
+}
+
+/**
+ * Returns an RDB file that loads with the keys in their present order. An ordinary snapshot reverses it, so KEYS and SCAN
+ * would reply differently in the debugger.
+ */
+export function writeCallData(core: Core): Uint8Array {
+  const encoder = new RdbEncoder(core);
+  encoder.begin();
+  for (const db of core.keyspace.databases)
+    for (let slot = 0; slot < db.size; slot++) encoder.writeKey(db.index, db.keyInSlot(slot));
+  encoder.end();
+  return encoder.take() as Buffer;
+}
+
+function describeUser(user: User | undefined): CallContext['user'] {
+  if (user === undefined || user.isUnrestricted) return undefined;
+  const [own = '', ...others] = user.selectors.map((selector) => selector.describe());
+  return {
+    name: user.name,
+    rules: ['resetchannels', ...own.split(' '), ...others.map((each) => `(${each})`)],
   };
 }
 

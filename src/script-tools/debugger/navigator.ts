@@ -50,6 +50,8 @@ export class Navigator {
   /** Maps each line with a breakpoint to its condition, or to undefined if the breakpoint is unconditional. */
   readonly breakpoints = new Map<number, Expression | undefined>();
   readonly watches: Watches;
+  /** Moves forward end at this step, so that they stay within the part of an endless script that has been run. */
+  lastStep = Number.POSITIVE_INFINITY;
 
   constructor(debuggee: Debuggee, isWrite: WritePredicate, clock: () => number) {
     this.#debuggee = debuggee;
@@ -101,7 +103,7 @@ export class Navigator {
         isPaused = false;
         if (!USER_CHUNKS.has(event.chunkName)) return false;
         reason = isFar ? undefined : this.#stopReasonAt(event, trackers);
-        if (reason !== undefined || isEnd(event)) return true;
+        if (reason !== undefined || isEnd(event) || event.step >= this.lastStep) return true;
         if (event.step % LINES_PER_CLOCK_CHECK !== 0) return false;
         const nowMs = this.#clock();
         if (nowMs - sinceMs >= MAX_UNPAUSED_RUN_MS) reason = TIMED_OUT;

@@ -4,13 +4,10 @@ import { ErrorReply } from '../../base/reply.ts';
 import { keysWrittenBy } from '../../embedded/core/command/written-key.ts';
 import type { Core } from '../../embedded/core/core.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
-import {
-  createFunctionProgram,
-  createScriptProgram,
-  type Invocation,
-} from '../../embedded/scripting/debugger/program.ts';
+import { createFunctionProgram, createScriptProgram } from '../../embedded/scripting/debugger/program.ts';
 import { parseShebang } from '../../embedded/scripting/shebang.ts';
-import { EngineDebugDataset, type ScriptCallContext } from './engine-debug-dataset.ts';
+import type { CallContext } from './call-context.ts';
+import { EngineDebugDataset } from './engine-debug-dataset.ts';
 import { ScriptDebugger } from './script-debugger.ts';
 
 export interface DebuggedScript {
@@ -19,10 +16,8 @@ export interface DebuggedScript {
   readonly args: readonly ByteString[];
   /** The function to call, if the source is a library. */
   readonly functionName?: ByteString;
-  /** The user, database and mode to run the script with. By default, it runs as an unrestricted user in database 0. */
-  readonly callContext?: ScriptCallContext;
-  /** The initial state of math.random. By default, it is the same as on a newly started server. */
-  readonly random?: NonNullable<Invocation['random']>;
+  /** By default, the script runs for an unrestricted RESP2 client in database 0. */
+  readonly context?: CallContext | undefined;
 }
 
 /**
@@ -32,20 +27,21 @@ export interface DebuggedScript {
  */
 export function openDebugger(
   engine: Engine,
-  { source, keys, args, functionName, callContext, random }: DebuggedScript,
+  { source, keys, args, functionName, context = {} }: DebuggedScript,
   print: (text: string) => void,
 ): ScriptDebugger {
   const commandArgs = { argv: [...keys, ...args], firstKeyIndex: 0, firstArgIndex: keys.length };
   const flags = declaredFlags(source, functionName);
+  const { random } = context;
   const called = { source, args: commandArgs, ...(random !== undefined && { random }) };
   const program =
     functionName === undefined ? createScriptProgram(called) : createFunctionProgram(called, functionName);
   const mode = {
-    ...callContext?.mode,
-    readonly: flags.includes('no-writes') || callContext?.mode.readonly === true,
+    readonly: flags.includes('no-writes') || context.isReadonly === true,
+    allowsOom: flags.includes('allow-oom'),
     ...(flags.includes('allow-key-locking') && { lockedKeys: keys }),
   };
-  const data = new EngineDebugDataset(engine, { ...callContext, mode }, print);
+  const data = new EngineDebugDataset(engine, { ...context, mode }, print);
   return new ScriptDebugger(program, data, (argv, key) => isWriteCommand(engine.core, argv, key), print);
 }
 

@@ -1,8 +1,9 @@
 /** Debugs a script call that another process has handed over (see forwarded-call.ts), on a copy of that engine's data. */
 import { fromBuffer } from '../../base/bytes.ts';
-import { Engine } from '../../embedded/engine/engine.ts';
+import type { Engine } from '../../embedded/engine/engine.ts';
 import { loadInto } from '../../embedded/persistence/load/load.ts';
 import { ReplyWriter } from '../../embedded/wire/encoder.ts';
+import { applySettings, createCallEngine } from './apply-context.ts';
 import type { CallOutcome, ForwardedCall } from './forwarded-call.ts';
 import { openDebugger } from './open-debugger.ts';
 import type { ScriptDebugger } from './script-debugger.ts';
@@ -15,31 +16,36 @@ export interface DebuggedCall {
 
 /**
  * Loads the copied data into a new engine, and opens the debugger on the call.
- * @param data the path of an RDB file with the original engine's data
+ * @param data an RDB file with the original engine's data, or its path
  * @param print receives the output of redis.debug and redis.log
  */
 export async function openForwardedCall(
   call: ForwardedCall,
-  data: string,
+  data: string | Uint8Array,
   print: (text: string) => void,
 ): Promise<DebuggedCall> {
-  const { config, compat, nowMs, user, kind, name, isReadonly, db } = call;
-  const engine = new Engine({
-    clock: 'manual',
-    startMs: nowMs,
-    ...(config.databases !== undefined && { databases: config.databases }),
-    ...(compat !== undefined && { compat }),
-  });
+  const engine = await loadCallData(call, data);
   try {
-    await loadInto(engine.core, data, { skipModules: true });
-    Object.assign(engine.core.config, config);
-    engine.core.limits.applyConfig();
-    if (user !== undefined) engine.call('ACL', 'SETUSER', user.name, 'reset', ...user.rules.split(' '));
-    const callContext = { mode: { readonly: isReadonly }, db, user: user?.name };
-    const functionName = kind === 'function' ? { functionName: name } : undefined;
-    const scriptDebugger = openDebugger(engine, { ...call, ...functionName, callContext }, print);
+    const functionName = call.kind === 'function' ? { functionName: call.name } : undefined;
+    const scriptDebugger = openDebugger(engine, { ...call, ...functionName }, print);
     scriptDebugger.move('into', 'forward');
     return { scriptDebugger, close: () => engine.close() };
+  } catch (error) {
+    await engine.close();
+    throw error;
+  }
+}
+
+/** Creates an engine with the data, settings and time that a call started with. */
+export async function loadCallData(
+  { context, compat, nowMs }: ForwardedCall,
+  data: string | Uint8Array,
+): Promise<Engine> {
+  const engine = createCallEngine(nowMs, compat, context);
+  try {
+    await loadInto(engine.core, data, { skipModules: true });
+    applySettings(engine.core, context);
+    return engine;
   } catch (error) {
     await engine.close();
     throw error;

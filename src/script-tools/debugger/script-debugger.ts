@@ -14,15 +14,17 @@ import {
 import { formatDebugReply } from '../../embedded/scripting/debugger/format-reply.ts';
 import { formatValue, LUA_STYLE } from '../../embedded/scripting/debugger/format-value.ts';
 import type { Program } from '../../embedded/scripting/debugger/program.ts';
-import type { DebugDataset, RecordedCall, RecordedWrite } from '../../embedded/scripting/debugger/replay.ts';
+import type { RecordedCall, RecordedWrite } from '../../embedded/scripting/debugger/replay.ts';
 import { callStackOf } from '../../embedded/scripting/debugger/stack.ts';
 import { TOKEN_BY_KEYWORD } from '../../vm/code/token.ts';
 import { LuaTable, type LuaValue } from '../../vm/index.ts';
 import type { ActiveCall, Variable } from '../../vm/trace/active-call.ts';
+import type { CallContext } from './call-context.ts';
+import type { EngineDebugDataset } from './engine-debug-dataset.ts';
 import { Expression } from './expression.ts';
 import { checkExpression, findSyntaxError, mayBeInScope } from './expression-check.ts';
 import { type Direction, Navigator, type StepKind, type StopReason } from './navigator.ts';
-import type { WritePredicate } from './watch.ts';
+import { formatDatabase, hasWritten, type WritePredicate } from './watch.ts';
 
 /** Time limit for code that the user enters at a pause. */
 const USER_CODE_LIMIT_MS = 5000;
@@ -55,6 +57,7 @@ export interface ShownFrame {
 export interface ShownCommand {
   readonly step: number;
   readonly line: number;
+  /** The command with its arguments, and with its database unless that is 0. */
   readonly commandText: string;
   readonly reply: string;
 }
@@ -67,11 +70,17 @@ const MAX_SHOWN_TABLE_ENTRIES = 1000;
 
 export class ScriptDebugger {
   readonly #debuggee: Debuggee;
+  readonly #data: EngineDebugDataset;
   readonly #isWrite: WritePredicate;
   readonly navigator: Navigator;
 
   /** @param print receives the output of `redis.debug` */
-  constructor(program: Program, data: DebugDataset, isWrite: WritePredicate, print: (text: string) => void) {
+  constructor(
+    program: Program,
+    data: EngineDebugDataset,
+    isWrite: WritePredicate,
+    print: (text: string) => void,
+  ) {
     const printAll = (values: readonly LuaValue[]): void =>
       print(`redis.debug: ${values.map((value) => this.#formatValue(value)).join(', ')}`);
     this.#debuggee = new Debuggee(
@@ -86,8 +95,19 @@ export class ScriptDebugger {
       },
       USER_CODE_LIMIT_MS,
     );
+    this.#data = data;
     this.#isWrite = isWrite;
     this.navigator = new Navigator(this.#debuggee, isWrite, () => data.host.monotonicMs());
+  }
+
+  get context(): CallContext {
+    return this.#data.context;
+  }
+
+  /** The data as of the current line. It is valid until the script moves. */
+  get data(): Pick<EngineDebugDataset, 'read' | 'usedDatabases'> {
+    this.#debuggee.updateData();
+    return this.#data;
   }
 
   /** The line about to execute, or undefined if the script has finished. */
@@ -194,13 +214,17 @@ export class ScriptDebugger {
     return calls.map((call) => {
       const shown = toShownCommand(call);
       const effect = call.effects.map(({ argv }) => formatArguments(argv)).join('; ');
-      return { ...shown, isWrite: effect !== '', effect: effect === shown.commandText ? '' : effect };
+      return {
+        ...shown,
+        isWrite: effect !== '',
+        effect: effect === formatArguments(call.argv) ? '' : effect,
+      };
     });
   }
 
   /** The last command that wrote to `key`. */
   lastWriteTo(key: ByteString): ShownCommand | undefined {
-    const call = this.#debuggee.callsFrom(0).findLast(({ argv }) => this.#isWrite(argv, key));
+    const call = this.#debuggee.callsFrom(0).findLast((each) => hasWritten(each, key, this.#isWrite));
     return call && toShownCommand(call);
   }
 
@@ -236,15 +260,12 @@ export class ScriptDebugger {
     return checkExpression(expression, isKnown);
   }
 
-  /** Runs a read-only command against the data as of the current line. */
-  runReadOnlyCommand(argv: readonly ByteString[]): Reply {
-    return this.#debuggee.runReadOnlyCommand(argv);
-  }
-
   /** Runs any command at the current line, and returns its formatted reply. */
   runCommand(argv: readonly ByteString[]): string {
-    if (!this.#isWrite(argv)) return formatPlainReply(this.#debuggee.runReadOnlyCommand(argv), 2);
     const { callCount, pausedAt } = this.#debuggee;
+    // SELECT affects the rest of the script, so it must be replayed like a write.
+    const isRecorded = this.#isWrite(argv) || (pausedAt !== undefined && argv[0]?.toLowerCase() === 'select');
+    if (!isRecorded) return formatPlainReply(this.#debuggee.runReadOnlyCommand(argv), 2);
     if (pausedAt === undefined) return `(error) ${ALREADY_FINISHED}`;
     this.#debuggee.runAction((vm) => callCommand(vm, argv));
     const [call] = this.#debuggee.callsFrom(callCount);
@@ -282,8 +303,13 @@ function indexSyntaxFor(key: LuaValue): string | undefined {
 
 const UNQUOTED_ARGUMENT_PATTERN = /^[!-~]+$/;
 
-function toShownCommand({ step, line, argv, reply, resp }: RecordedCall): ShownCommand {
-  return { step, line, commandText: formatArguments(argv), reply: formatPlainReply(reply, resp) };
+function toShownCommand({ step, line, argv, reply, resp, db }: RecordedCall): ShownCommand {
+  return {
+    step,
+    line,
+    commandText: formatDatabase(db) + formatArguments(argv),
+    reply: formatPlainReply(reply, resp),
+  };
 }
 
 function formatArguments(argv: readonly ByteString[]): string {

@@ -9,6 +9,20 @@ import { Expression } from './expression.ts';
 /** Whether a command writes to `key`, or to anything if `key` is omitted. */
 export type WritePredicate = (argv: RecordedCall['argv'], key?: ByteString) => boolean;
 
+/** Whether a call has changed data with a command that writes to `key`. A command that fails or does nothing hasn't. */
+export function hasWritten(
+  { argv, effects }: RecordedCall,
+  key: ByteString,
+  isWrite: WritePredicate,
+): boolean {
+  return effects.length > 0 && isWrite(argv, key);
+}
+
+/** Returns the prefix for a command that ran outside database 0. */
+export function formatDatabase(db: number | undefined): string {
+  return db ? `[db ${db}] ` : '';
+}
+
 type Watch =
   | { readonly kind: 'expression'; readonly expression: Expression; readonly frameId: number }
   | { readonly kind: 'key'; readonly key: ByteString };
@@ -81,8 +95,10 @@ export class Watches {
       const since = seen ?? 0;
       seen = callCount;
       if (since === callCount) return undefined;
-      const writing = this.#debuggee.callsFrom(since).findLast(({ argv }) => this.#isWrite(argv, key));
-      return writing && `key ${key}: ${writing.argv.join(' ')}`;
+      const writing = this.#debuggee
+        .callsFrom(since)
+        .findLast((call) => hasWritten(call, key, this.#isWrite));
+      return writing && `key ${key}: ${formatDatabase(writing.db)}${writing.argv.join(' ')}`;
     };
   }
 }

@@ -36,6 +36,27 @@ function debug(source: string, functionName?: string): ScriptDebugger {
   return debugged;
 }
 
+it("doesn't report a command that failed or changed nothing as a write, and names another database", () => {
+  const script = debug(
+    "redis.call('SELECT', 1)\nredis.call('SET', 'n', 'x')\nredis.pcall('INCR', 'n')\nredis.call('SETNX', 'n', 1)",
+  );
+  script.move('on', 'forward');
+  expect(script.lastWriteTo(bytes('n'))).toMatchObject({ line: 2, commandText: '[db 1] SET n x' });
+});
+
+it('replays a SELECT that you run at a pause, and forgets one that you run after the end', () => {
+  const script = debug("local a = 1\nlocal n = redis.call('GET', 'n')\nreturn n");
+  script.move('on', 'forward');
+  script.runCommand(['SELECT', '1'].map(bytes));
+  script.goTo(3);
+  expect(script.runCommand(['GET', 'n'].map(bytes))).toBe('"10"');
+  script.goTo(2);
+  script.runCommand(['SELECT', '1'].map(bytes));
+  script.goTo(1);
+  script.move('on', 'forward');
+  expect(script.reply).toBe(null);
+});
+
 const line = (
   script: ScriptDebugger,
   move: StepKind,

@@ -398,7 +398,7 @@ export class Adapter {
     const { reply = null } = script;
     const isFinal = this.#hasScriptFinished || configuration.noDebug === true;
     if (!this.#hasScriptFinished) {
-      this.#print(describeScriptReply(reply));
+      this.#print(describeScriptReply(script));
       if (reply instanceof ErrorReply)
         for (const line of mapErrorLines(reply.text, expanded)) this.#print(fromText(line));
     }

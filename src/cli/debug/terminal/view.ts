@@ -9,7 +9,7 @@ import { styleText } from 'node:util';
 import { type ByteString, bytes, fromText } from '../../../base/bytes.ts';
 import type { ScriptCaller } from '../../../base/debug/script-caller.ts';
 import { stripVersionSuffix } from '../../../base/library-version.ts';
-import { ErrorReply, type Reply } from '../../../base/reply.ts';
+import { ErrorReply } from '../../../base/reply.ts';
 import { quoteArgument } from '../../../base/split-arguments.ts';
 import {
   type ExpandedScript,
@@ -18,6 +18,7 @@ import {
   mapErrorLines,
   originOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
+import { describeContext } from '../../../script-tools/debugger/call-context.ts';
 import type { ForwardedCall } from '../../../script-tools/debugger/forwarded-call.ts';
 import type {
   ScriptDebugger,
@@ -92,7 +93,7 @@ export class View {
     const { line, reply } = script;
     if (reason !== undefined) this.print(`Stopped: ${reason}`, 'reason');
     if (line === undefined) {
-      if (reply !== undefined) this.printReply(reply);
+      if (reply !== undefined) this.#printReply(script);
       return;
     }
     const name = script.stackFrames[0]?.name;
@@ -107,8 +108,9 @@ export class View {
     );
   }
 
-  printReply(reply: Reply): void {
-    this.print(describeScriptReply(reply));
+  #printReply(script: ScriptDebugger): void {
+    const { reply } = script;
+    this.print(describeScriptReply(script));
     const isError = reply instanceof ErrorReply;
     if (isError)
       for (const line of mapErrorLines(reply.text, this.expandedScript)) this.print(fromText(line), 'quiet');
@@ -222,17 +224,18 @@ interface ListedLine {
   readonly scriptLine: number;
 }
 
-type CallSummary = Pick<ForwardedCall, 'kind' | 'name' | 'keys' | 'args' | 'caller'>;
+type CallSummary = Pick<ForwardedCall, 'kind' | 'name' | 'keys' | 'args' | 'caller' | 'context'>;
 
 /** Describes a script call with its keys and arguments. A second line names its caller, if that is known. */
 export function describeCall(
-  { kind, name, keys, args, caller }: CallSummary,
+  { kind, name, keys, args, caller, context }: CallSummary,
   shorten = (list: string) => list,
 ): string {
   const list = (args: readonly ByteString[]): string => shorten(args.map(quoteArgument).join(' ')) || 'none';
   const what = kind === 'function' ? `the function ${stripVersionSuffix(name) ?? name}` : 'this script';
   const from = describeCaller(caller);
-  return `Your program called ${what}. Keys: ${list(keys)}; arguments: ${list(args)}${from && `\n${from}`}`;
+  const how = describeContext(context);
+  return `Your program called ${what}${how && ` (${how})`}. Keys: ${list(keys)}; arguments: ${list(args)}${from && `\n${from}`}`;
 }
 
 /** Returns a sentence such as `Called from src/shop.ts:12 in the test "sells".`, or an empty string. */

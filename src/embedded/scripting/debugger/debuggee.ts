@@ -197,6 +197,11 @@ export class Debuggee {
     return this.#callRecorder.runReadOnlyCommand(argv);
   }
 
+  /** Brings the data to its state at the current line. */
+  updateData(): void {
+    this.#callRecorder.updateData();
+  }
+
   /** The script's writes up to the current line, as replayable commands. */
   get effects(): readonly RecordedWrite[] {
     return this.#callRecorder.effects;

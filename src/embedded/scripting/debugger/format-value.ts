@@ -14,16 +14,27 @@ const TOO_DEEP_MESSAGE = '<max recursion level reached! Nested table?>';
 const MAX_PRINTED_VALUES = 1_000_000;
 
 interface ValueStyle {
-  /** Significant digits of numbers. */
-  readonly significantDigits: number;
+  readonly formatNumber: (value: number) => string;
   /** The text for `cjson.null`. */
   readonly jsonNull: string;
 }
 
 /** For SCRIPT DEBUG, whose output equals that of redis-server. */
-const REDIS_STYLE: ValueStyle = { significantDigits: 6, jsonNull: '"light-userdata@(nil)"' };
-/** For our own debugger: numbers as in Lua's `tostring`, and JSON's null as you would write it in a script. */
-export const LUA_STYLE: ValueStyle = { significantDigits: 14, jsonNull: 'cjson.null' };
+const REDIS_STYLE: ValueStyle = {
+  formatNumber: (value) => formatG(value, 6),
+  jsonNull: '"light-userdata@(nil)"',
+};
+/** For our own debugger: exact numbers, and JSON's null as you would write it in a script. */
+export const LUA_STYLE: ValueStyle = { formatNumber: formatExactly, jsonNull: 'cjson.null' };
+
+/**
+ * Returns all digits of an integer below 10²¹, or else the shortest text that parses to the same number. Lua's
+ * `tostring` rounds to 14 digits, so different numbers would look equal.
+ */
+function formatExactly(value: number): string {
+  if (value === 0 || !Number.isFinite(value)) return formatG(value, 17);
+  return Number.isInteger(value) ? value.toFixed(0) : `${value}`;
+}
 
 export function formatValue(vm: LuaVm, value: LuaValue, style = REDIS_STYLE): string {
   return new ValuePrinter(vm, style).print(value, 0);
@@ -42,7 +53,7 @@ class ValuePrinter {
   print(value: LuaValue, depth: number): string {
     if (depth === MAX_DEPTH || this.#remainingValues-- <= 0) return TOO_DEEP_MESSAGE;
     if (typeof value === 'string') return quoteArgument(bytes(value));
-    if (typeof value === 'number') return formatG(value, this.#style.significantDigits);
+    if (typeof value === 'number') return this.#style.formatNumber(value);
     if (value === JSON_NULL) return this.#style.jsonNull;
     if (value === undefined || typeof value === 'boolean') return value === undefined ? 'nil' : `${value}`;
     return value instanceof LuaTable ? this.#printTable(value, depth) : `"${this.#printReference(value)}"`;

@@ -14,6 +14,8 @@ export interface RecordedCall {
   /** The RESP version that the script had selected. */
   readonly resp: 2 | 3;
   readonly reply: Reply;
+  /** The database that the script had selected. Undefined if it isn't known. */
+  readonly db: number | undefined;
   /** The command's writes, as replayable commands. Empty if they aren't known. */
   readonly effects: readonly RecordedWrite[];
   /** Whether the command was rejected before it ran. */
@@ -37,6 +39,8 @@ export interface DebugDataset {
   readonly reset?: () => void;
   /** The writes so far, as replayable commands. */
   readonly effects?: readonly RecordedWrite[];
+  /** The database that the script has selected. */
+  readonly db?: number;
 }
 
 export interface RecordedWrite {
@@ -55,6 +59,8 @@ export class CallRecorder implements ScriptHost {
   #callCount = 0;
   /** Number of recorded calls that have been applied to the data. */
   #appliedCallCount = 0;
+  /** Whether a command that isn't in the record has selected another database. */
+  #hasLeftDatabase = false;
   /** Number of `redis.log` calls in the current run, and the most in any run, so that a replay doesn't log twice. */
   #logCallCount = 0;
   #maxLogCallCount = 0;
@@ -78,6 +84,7 @@ export class CallRecorder implements ScriptHost {
   rewind(): void {
     this.#callCount = 0;
     this.#logCallCount = 0;
+    if (this.#hasLeftDatabase) this.#resetData();
   }
 
   /** The number of calls up to the current line. */
@@ -87,13 +94,21 @@ export class CallRecorder implements ScriptHost {
 
   /** Runs a read-only command against the data as of the current line. */
   runReadOnlyCommand(argv: readonly ByteString[]): Reply {
+    this.updateData();
+    const { db } = this.#dataset;
+    const reply = this.#dataset.host.call(argv, 2);
+    this.#hasLeftDatabase ||= this.#dataset.db !== db;
+    return reply;
+  }
+
+  /** Brings the data to its state at the current line. */
+  updateData(): void {
     this.#restoreDataAfterCalls(this.#callCount);
-    return this.#dataset.host.call(argv, 2);
   }
 
   /** The writes up to the current line, as replayable commands. */
   get effects(): readonly RecordedWrite[] {
-    this.#restoreDataAfterCalls(this.#callCount);
+    this.updateData();
     return this.#dataset.effects ?? [];
   }
 
@@ -113,12 +128,12 @@ export class CallRecorder implements ScriptHost {
 
   #run(argv: readonly ByteString[], resp: 2 | 3, known?: HostCommand): RecordedCall {
     this.#restoreDataAfterCalls(this.#calls.length);
-    const { host } = this.#dataset;
+    const { host, db } = this.#dataset;
     const earlier = this.#dataset.effects?.length ?? 0;
     const reply = host.call(argv, resp, known);
     const effects = this.#dataset.effects?.slice(earlier) ?? [];
     const isRejected = reply instanceof ErrorReply && reply === host.lastRejection;
-    const call = { argv, resp, reply, effects, isRejected, ...this.position };
+    const call = { argv, resp, reply, db, effects, isRejected, ...this.position };
     this.#calls.push(call);
     this.#appliedCallCount++;
     return call;
@@ -126,14 +141,17 @@ export class CallRecorder implements ScriptHost {
 
   /** Brings the data to its state after the first `count` recorded calls. */
   #restoreDataAfterCalls(count: number): void {
-    if (this.#appliedCallCount > count) {
-      this.#dataset.reset?.();
-      this.#appliedCallCount = 0;
-    }
+    if (this.#appliedCallCount > count) this.#resetData();
     while (this.#appliedCallCount < count) {
       const { argv, resp } = this.#calls[this.#appliedCallCount++]!;
       this.#dataset.host.call(argv, resp);
     }
+  }
+
+  #resetData(): void {
+    this.#dataset.reset?.();
+    this.#appliedCallCount = 0;
+    this.#hasLeftDatabase = false;
   }
 
   findCommand(name: ByteString): HostCommand | undefined {
