@@ -91,6 +91,14 @@ const withoutRuleSummaries: Plugin = {
   },
 };
 
+/** The page imports the code for a project's files only when it needs it, from a bundle of its own. */
+const withoutProjectFiles: Plugin = {
+  name: 'without-project-files',
+  setup({ onResolve }) {
+    onResolve({ filter: /file\/files\.ts$/ }, () => ({ path: './files.js', external: true }));
+  },
+};
+
 /** @param home the manual's address, if the page is published next to it */
 export async function buildPlayground(directory: string, home?: string): Promise<void> {
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
@@ -126,6 +134,14 @@ export async function buildPlayground(directory: string, home?: string): Promise
         start: join(SOURCE_DIRECTORY, 'page/start.ts'),
         page: join(SOURCE_DIRECTORY, 'page/main.ts'),
       },
+      plugins: [withoutProjectFiles],
+      outdir: directory,
+    }),
+    build({
+      ...common,
+      bundle: true,
+      format: 'esm',
+      entryPoints: [join(SOURCE_DIRECTORY, 'page/file/files.ts')],
       outdir: directory,
     }),
   ]);

@@ -38,7 +38,13 @@ export async function debugFinding(id: string): Promise<void> {
     },
     process.stdout,
   );
-  const called = { source, keys, args, random, ...(functionName !== undefined && { functionName }) };
+  const called = {
+    source,
+    keys,
+    args,
+    context: { random },
+    ...(functionName !== undefined && { functionName }),
+  };
   const script = openDebugger(scratch.engine, called, (text) => view.printScriptOutput(text));
   script.move('into', 'forward');
   const lines = new LineReader(process.stdin, process.stdout);
@@ -56,16 +62,9 @@ export async function openFindingInPlayground(id: string): Promise<void> {
     args: formatArguments(call.args),
     server: call.compat ?? '',
     nowMs: call.nowMs,
+    context: { random: call.random },
   };
-  // In a dataset, a TTL of 0 means none, so a key in its last millisecond gets one more.
-  const { keys, functions } = datasetOf(scratch.engine);
-  const expiring = new Set(
-    call.data.filter(({ expiresAtMs }) => expiresAtMs !== undefined).map(({ name }) => String(name)),
-  );
-  const dataset = {
-    functions,
-    keys: keys.map((key) => (expiring.has(key.name) ? { ...key, ttlMs: key.ttlMs || 1 } : key)),
-  };
+  const dataset = datasetOf(scratch.engine);
   scratch.close();
   await playCall({ files: [], input, dataset, name: finding.file, caller: summary, line: scriptLine });
 }

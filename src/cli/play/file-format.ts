@@ -1,27 +1,17 @@
-/** Converts between a file's bytes and the editor's text, which has LF line endings and no byte-order mark (BOM). */
+/** Detects a file's encoding and line endings. The editor's text has LF line endings and no byte-order mark. */
 import { decodeText } from '../../base/file/decode.ts';
-
-const BOM = '\uFEFF';
-const ENCODERS: readonly ((text: string) => Buffer)[] = [
-  (text) => Buffer.from(text),
-  (text) => Buffer.from(BOM + text),
-  (text) => Buffer.from(BOM + text, 'utf16le'),
-  (text) => Buffer.from(BOM + text, 'utf16le').swap16(),
-];
+import { ENCODINGS, encodeText, type FileFormat } from '../../script-tools/playground/encode-text.ts';
 
 export function normalizeLineEndings(text: string): string {
   return text.replace(/\r\n?/g, '\n');
 }
 
-/**
- * Returns a function that encodes the editor's text with the file's encoding, BOM and line endings. Returns undefined
- * if no such function reproduces the file, which means that it mixes line endings.
- */
-export function findEncoder(content: Buffer): ((text: string) => Buffer) | undefined {
+/** Returns undefined if no format reproduces the file, which means that it mixes line endings. */
+export function detectFormat(content: Buffer): FileFormat | undefined {
   const original = decodeText(content);
   const [lineEnding = '\n'] = /\r\n?|\n/.exec(original) ?? [];
   const text = normalizeLineEndings(original);
-  return ENCODERS.map((encode) => (each: string) => encode(each.replaceAll('\n', lineEnding))).find(
-    (encode) => encode(text).equals(content),
+  return ENCODINGS.map((encoding) => ({ encoding, lineEnding })).find((format) =>
+    content.equals(encodeText(text, format)),
   );
 }

@@ -1,10 +1,7 @@
 /** Runs a command, such as `npm test`, and captures its last failed script call, or its last call if none failed. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { toText } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
-import { Engine } from '../../embedded/engine/engine.ts';
-import { loadInto } from '../../embedded/persistence/load/load.ts';
 import type { ForwardedCall } from '../../script-tools/debugger/forwarded-call.ts';
 import type { ScriptDebugger } from '../../script-tools/debugger/script-debugger.ts';
 import type { Project } from '../../script-tools/playground/protocol.ts';
@@ -14,8 +11,7 @@ import type { CallSource } from '../debug/application/call-source.ts';
 import { runDebugged } from '../debug/application/debug-application.ts';
 import { Breakpoints } from '../debug/target/breakpoints.ts';
 import { describeCaller } from '../debug/terminal/view.ts';
-import { datasetOf } from './dataset.ts';
-import { formatArguments } from './quote-argument.ts';
+import { projectOf } from './recorded-project.ts';
 
 interface CapturedCall {
   readonly call: ForwardedCall;
@@ -83,7 +79,7 @@ export async function captureLastCall(
     ? undefined
     : relative(root, capturedCall.source.label).replaceAll('\\', '/');
   const project = {
-    ...(await projectOf(capturedCall)),
+    ...(await projectOf(capturedCall.call, capturedCall.snapshotBytes)),
     ...(name && { name }),
     caller: describeCaller(capturedCall.call.caller, root),
   };
@@ -98,24 +94,5 @@ export function readSavedCall(root = '.'): Project {
     return JSON.parse(readFileSync(join(root, LAST_CALL_FILE), 'utf8')) as Project;
   } catch {
     throw new Error('no script call has been captured in this directory: run tidelock play npm test first');
-  }
-}
-
-async function projectOf({ call, snapshotBytes }: CapturedCall): Promise<Project> {
-  const engine = new Engine({ clock: 'manual', startMs: call.nowMs });
-  try {
-    await loadInto(engine.core, snapshotBytes, { skipModules: true });
-    const { source, keys, args, kind, name, compat = '', nowMs, db } = call;
-    const input = {
-      script: toText(source),
-      keys: formatArguments(keys),
-      args: formatArguments(args),
-      functionName: kind === 'function' ? toText(name) : '',
-      server: compat,
-      nowMs,
-    };
-    return { files: [], input, dataset: datasetOf(engine, db) };
-  } finally {
-    await engine.close();
   }
 }

@@ -67,6 +67,7 @@ const STATIC_FILES: Readonly<Record<string, PageFile>> = {
   'page.css': { name: 'page.css', type: 'text/css; charset=utf-8', contentSecurityPolicy: 'page' },
   'start.js': { name: 'start.js', type: 'text/javascript; charset=utf-8', contentSecurityPolicy: 'page' },
   'page.js': { name: 'page.js', type: 'text/javascript; charset=utf-8', contentSecurityPolicy: 'page' },
+  'files.js': { name: 'files.js', type: 'text/javascript; charset=utf-8', contentSecurityPolicy: 'page' },
   'worker.js': { name: 'worker.js', type: 'text/javascript; charset=utf-8', contentSecurityPolicy: 'worker' },
 };
 

@@ -1,4 +1,5 @@
 /** `tidelock play`: serves the playground and the user's scripts and data until the process is stopped. */
+import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -52,7 +53,7 @@ export async function play(operands: readonly string[], options: PlayOptions): P
 export async function playCall(project: Project): Promise<void> {
   const server = await servePage(playgroundDirectory(), {
     port: 0,
-    handleRequest: async (asked) => respondWithProject(asked, project),
+    handleRequest: async (asked) => respondWithProject(asked, project, project),
   });
   console.log(`Open ${server.url}?project\nPress Ctrl-C to stop.`);
 }
@@ -73,17 +74,21 @@ export async function createRequestHandler(
     throw new Error('a captured script call has its own data: remove --data and --before');
   if (last || isCommand) {
     const call = last ? readSavedCall() : await captureLastCall(operands, '.', options);
-    return async (asked) => respondWithProject(asked, call);
+    return async (asked) => respondWithProject(asked, call, call);
   }
   const { files, input } = await resolveScripts(operands, hasData);
   const dataset = hasData ? await readData(options) : undefined;
   return async (asked) =>
     (await files?.handleRequest(asked)) ??
-    respondWithProject(asked, {
-      input,
-      files: (await files?.remainingPaths()) ?? [],
-      ...(dataset !== undefined && { dataset }),
-    });
+    respondWithProject(
+      asked,
+      {
+        input,
+        files: (await files?.remainingPaths()) ?? [],
+        ...(dataset !== undefined && { dataset }),
+      },
+      [process.cwd(), operands, data, before],
+    );
 }
 
 interface ResolvedScripts {
@@ -122,8 +127,14 @@ async function resolveScripts(
     : { files: new ProjectFiles(argument, hasData), input };
 }
 
-function respondWithProject({ path }: PageRequest, project: Project): PageResponse | undefined {
-  return path === 'project' ? jsonResponse(project) : undefined;
+/** @param identity what stays the same when this project is served again */
+function respondWithProject(
+  { path }: PageRequest,
+  project: Project,
+  identity: unknown,
+): PageResponse | undefined {
+  if (path !== 'project') return undefined;
+  return jsonResponse({ ...project, id: createHash('sha1').update(JSON.stringify(identity)).digest('hex') });
 }
 
 async function readData(options: DataOptions): Promise<NonNullable<Project['dataset']>> {

@@ -2,6 +2,8 @@
  * The messages between the page and its web worker. The engine runs in the worker, so a long-running script never
  * freezes the page. All values are plain data, because `postMessage` clones them.
  */
+import type { CallContext } from '../debugger/call-context.ts';
+import type { FileFormat } from './encode-text.ts';
 
 /** Everything that determines the result of a run. */
 export interface Input {
@@ -19,18 +21,36 @@ export interface Input {
   readonly nowMs: number;
   /** The data from a link. It replaces the project's data. */
   readonly dataset?: Dataset | undefined;
+  /** Set for a script that has nothing to do with the project's data, such as an example. */
+  readonly ignoresProjectData?: boolean | undefined;
+  /** The number of keys that the script started with, but that the sender of its link left out. */
+  readonly omittedKeyCount?: number | undefined;
+  /** The circumstances of a recorded call. */
+  readonly context?: CallContext | undefined;
+  /** The lines with a breakpoint. */
+  readonly breakpoints?: readonly number[] | undefined;
 }
 
 /** Initial data from `--data` or from a test. Strings are binary, with one character per byte. */
 export interface Dataset {
-  /** The arguments for RESTORE. A `ttlMs` of 0 means that the key has no TTL. */
-  readonly keys: readonly { readonly name: string; readonly payload: string; readonly ttlMs: number }[];
+  readonly keys: readonly {
+    readonly name: string;
+    /** The value, as DUMP returns it. */
+    readonly payload: string;
+    /** 0 means that the key has no TTL, unless `isInLastMs` is set. */
+    readonly ttlMs: number;
+    readonly isInLastMs?: boolean;
+    /** Default 0. */
+    readonly db?: number;
+  }[];
   /** The function libraries, as a payload for FUNCTION RESTORE. */
   readonly functions: string;
 }
 
 /** The user's files and data, which `tidelock play` serves next to the page. */
 export interface Project {
+  /** Identifies the project across restarts of `tidelock play`, so that a tab finds its edits again. */
+  readonly id?: string;
   /** The paths of scripts that can be opened and saved. */
   readonly files: readonly string[];
   /** The script, keys and arguments to open first. */
@@ -49,6 +69,8 @@ export interface DiskFile {
   readonly text: string;
   /** A hash of the file. The server only saves over the version that the page names. */
   readonly version: string;
+  /** Undefined if the file mixes line endings. */
+  readonly format?: FileFormat | undefined;
   /** Why the file can't be saved, as a clause such as `it mixes line endings`. */
   readonly readOnlyReason?: string | undefined;
   /** A made-up call of the script, if the page has asked for one. */
@@ -81,6 +103,7 @@ export interface ValueRow {
 
 /** A key, compared with its state before the script ran. */
 export interface Key {
+  readonly db: number;
   readonly name: string;
   readonly type: string;
   readonly size: number;
@@ -112,6 +135,8 @@ export interface StepState extends KeyList {
   readonly variables: readonly { readonly name: string; readonly text: string }[];
   /** The number of commands called before this step. */
   readonly commandCount: number;
+  /** The lines that the user wanted to go to, if the run never reaches them. */
+  readonly missedLines?: readonly number[];
 }
 
 /** The result of running a script until it finished or was stopped. */
@@ -154,6 +179,9 @@ export interface GrowthPlot {
   readonly fix: string | undefined;
 }
 
+/** Replacements in a script, by their offsets in the unchanged text. */
+export type Edits = readonly { readonly start: number; readonly end: number; readonly text: string }[];
+
 /** A lint diagnostic. */
 export interface PageDiagnostic {
   readonly line: number;
@@ -163,7 +191,7 @@ export interface PageDiagnostic {
   /** A quick fix, as edits to the script. */
   readonly fix?: {
     readonly title: string;
-    readonly edits: readonly { readonly start: number; readonly end: number; readonly text: string }[];
+    readonly edits: Edits;
   };
 }
 
@@ -198,9 +226,17 @@ export type ToWorker =
   | { readonly kind: 'go'; readonly id: number; readonly step: number }
   /** Goes to the next execution of a line, wrapping around to the first. */
   | { readonly kind: 'seek'; readonly id: number; readonly line: number }
+  /** Goes to the next or previous breakpoint, or else to the end or the start of the run. */
+  | {
+      readonly kind: 'continue';
+      readonly id: number;
+      readonly lines: readonly number[];
+      readonly direction: 'forward' | 'back';
+    }
   | { readonly kind: 'stop' }
   | { readonly kind: 'time'; readonly id: number; readonly input: Input }
-  | { readonly kind: 'type'; readonly client: number; readonly line: string }
+  /** `input` provides the console's data if this worker has replaced another, and has run nothing yet. */
+  | { readonly kind: 'type'; readonly client: number; readonly line: string; readonly input: Input }
   /** Runs the editor's script from one of the console's clients. */
   | { readonly kind: 'eval'; readonly client: number; readonly input: Input }
   | { readonly kind: 'ask'; readonly queryId: number; readonly question: HelpRequest };
@@ -221,6 +257,10 @@ export type FromWorker =
       readonly answer: Completions | HoverInfo | undefined;
     }
   | { readonly kind: 'begun'; readonly id: number }
+  /** The script has ended or is paused. Preparing its result may still take a while. */
+  | { readonly kind: 'halted'; readonly id: number }
+  /** The worker has handled a `type` or `eval` message, and no script that it started is still running. */
+  | { readonly kind: 'console-idle' }
   | { readonly kind: 'ran'; readonly id: number; readonly run: Run; readonly stepState: StepState }
   | { readonly kind: 'step-state'; readonly id: number; readonly stepState: StepState }
   | { readonly kind: 'timed'; readonly id: number; readonly timing: ProfileResult | undefined }

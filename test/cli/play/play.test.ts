@@ -41,6 +41,7 @@ describe('tidelock play', () => {
 
   it('opens a script with its keys and arguments, a library function, or a script embedded in source code', async () => {
     expect(await projectFor([pathOf('take.lua'), 'key', ',', 'a b', '1'])).toEqual({
+      id: expect.any(String),
       files: [pathOf('take.lua')],
       input: { functionName: '', keys: 'key', args: '"a b" 1' },
     });

@@ -1,5 +1,5 @@
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { linkSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { PageResponse } from '../../../src/cli/play/page-server.ts';
 import { ProjectFiles } from '../../../src/cli/play/project-files.ts';
@@ -72,6 +72,31 @@ describe('the project files in the playground', () => {
     expect((await save('lua/a.lua', await read('lua/a.lua'), text))?.body).toMatch(reason);
     expect(readFileSync(join(directory, 'lua/a.lua'), 'utf8')).toBe(before);
   });
+
+  it('are saved under all of their hard links', async () => {
+    linkSync(join(directory, 'lua/a.lua'), join(directory, 'other.lua'));
+    await save('lua/a.lua', await read('lua/a.lua'), 'x');
+    expect(readFileSync(join(directory, 'other.lua'), 'utf8')).toBe('x');
+  });
+
+  it.skipIf(!canCreateLinks())(
+    'include symbolic links, and say how to open one that leaves the directory',
+    async () => {
+      symlinkSync(join(directory, 'lua/a.lua'), join(directory, 'lua/in.lua'));
+      symlinkSync(join(directory, 'secret.lua'), join(directory, 'lua/out.lua'));
+      expect((await files.paths()).map((path) => basename(path))).toEqual([
+        'a.lua',
+        'in.lua',
+        'out.lua',
+        'whole.lua',
+      ]);
+      await save('lua/in.lua', await read('lua/in.lua'), 'x');
+      expect((await read('lua/a.lua')).text).toBe('x');
+      expect((await ask('lua/out.lua'))?.body).toMatch(/outside .* npx tidelock play .*out\.lua/);
+      files = new ProjectFiles(join(directory, 'lua/out.lua'));
+      expect((await read('lua/out.lua')).text).toBe('return 0');
+    },
+  );
 
   it('are limited to the given directory', async () => {
     if (canCreateLinks()) symlinkSync(join(directory, 'secret.lua'), join(directory, 'lua/link.lua'));

@@ -5,8 +5,15 @@ import * as fc from 'fast-check';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { buildPlayground } from '../../../build/playground.ts';
-import { type PageServer, servePage } from '../../../src/cli/play/page-server.ts';
+import { datasetOf } from '../../../src/cli/play/dataset.ts';
+import {
+  jsonResponse,
+  type PageOptions,
+  type PageServer,
+  servePage,
+} from '../../../src/cli/play/page-server.ts';
 import { createRequestHandler } from '../../../src/cli/play/play.ts';
+import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { encodeLink } from '../../../src/script-tools/playground/page/link.ts';
 import { quickOrFull } from '../../support/effort.ts';
 import { chromiumPath } from '../../support/installed.ts';
@@ -57,7 +64,15 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
     project = createTemporaryDirectory();
     for (const [name, text] of Object.entries(files)) writeFileSync(pathOf(name), text);
     const handleRequest = await createRequestHandler([project], before ? { before: [before] } : {});
-    server = await servePage(built, { port: 0, handleRequest: handleRequest! });
+    await visit(handleRequest!, initScripts);
+    await settle();
+  }
+
+  async function visit(
+    handleRequest: NonNullable<PageOptions['handleRequest']>,
+    initScripts: readonly string[],
+  ): Promise<void> {
+    server = await servePage(built, { port: 0, handleRequest });
     page = await (await browser.newContext({ permissions: ['clipboard-read', 'clipboard-write'] })).newPage();
     page.setDefaultTimeout(WAIT_MS);
     dialogs = [];
@@ -65,7 +80,6 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
     page.on('dialog', (dialog) => void (dialogs.push(dialog.type()) && dialog.accept()));
     for (const script of initScripts) await page.addInitScript(script);
     await page.goto(`${server.url}?project`);
-    await settle();
   }
 
   async function write(script: string): Promise<void> {
@@ -172,6 +186,9 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
         place,
       ).toEqual(files.map(encode));
       expect(await page.isVisible('#overwrite'), place).toBe(hasConflict());
+      expect(await page.locator('#conflict:visible pre').allTextContents(), place).toEqual(
+        hasConflict() ? [current.seen, current.text] : [],
+      );
       expect(await page.locator('#file option', { hasText: '(unsaved)' }).count(), place).toBe(
         files.filter(isUnsaved).length,
       );
@@ -192,6 +209,122 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
     ]);
     await save();
     expect([readDisk('a.lua'), await page.textContent('#save')]).toEqual(['return 2', 'Saved']);
+  });
+
+  it.each([
+    ['#discard', 'return 2', 'discarded edits', 'return 1'],
+    ['#overwrite', 'return 1', 'disk version', 'return 2'],
+  ])(
+    'keeps the other text of a conflict after a click on %s and a reload',
+    async (button, chosen, title, other) => {
+      await open({ 'a.lua': 'return 0' }, [MANUAL_POLLING, NO_WORKER]);
+      await write('return 1');
+      writeFileSync(pathOf('a.lua'), 'return 2');
+      await save();
+      await page.click(button);
+      await settle();
+      await page.reload();
+      await expect.poll(readEditor).toBe(chosen);
+      await page.selectOption('#file', `${pathOf('a.lua')}: ${title} 1`);
+      await expect.poll(readEditor).toBe(other);
+    },
+  );
+
+  it("keeps each file's undo history and breakpoints, which move with a change on disk", async () => {
+    await open({ 'a.lua': '--\nreturn 0', 'b.lua': 'return 5' }, [MANUAL_POLLING, NO_WORKER]);
+    const select = (name: string) => page.selectOption('#file', pathOf(name)).then(settle);
+    const readBreakpoints = () => page.locator('.cm-breakpoint').allTextContents();
+    await page.locator('.cm-gutterElement:visible', { hasText: '2' }).click();
+    await write('--\nreturn 1');
+    await select('b.lua');
+    expect(await readBreakpoints()).toEqual([]);
+    await select('a.lua');
+    await page.locator('.cm-content').press('ControlOrMeta+z');
+    await page.keyboard.press('ControlOrMeta+z');
+    expect([await readEditor(), await readBreakpoints()]).toEqual(['--\nreturn 0', ['2']]);
+    writeFileSync(pathOf('a.lua'), '-- new\n--\nreturn 2');
+    await page.evaluate('poll()');
+    await expect.poll(readBreakpoints).toEqual(['3']);
+    await page.reload();
+    await expect.poll(readBreakpoints).toEqual(['3']);
+  });
+
+  it.each(['the same', 'another'])(
+    'takes unsaved edits to a tidelock play that restarts on %s port',
+    async (which) => {
+      await open({ 'a.lua': 'return 0', 'b.lua': 'return 0' }, [MANUAL_POLLING, NO_WORKER]);
+      await page.context().addInitScript(NO_WORKER);
+      await page.selectOption('#file', pathOf('b.lua')).then(settle);
+      await write('return 1');
+      const port = which === 'another' ? 0 : Number(new URL(server.url).port);
+      await server.close();
+      server = await servePage(built, { port, handleRequest: (await createRequestHandler([project], {}))! });
+      await save();
+      if (which === 'another') {
+        await page.fill('#new-address', `Open ${server.url}?project`);
+        [page] = await Promise.all([page.context().waitForEvent('page'), page.click('#move-edits')]);
+      } else {
+        await page.locator('#new-address').waitFor();
+        await page.goto(`${server.url}?project`);
+        await page.selectOption('#file', pathOf('b.lua'));
+      }
+      await expect.poll(readEditor, { timeout: WAIT_MS }).toBe('return 1');
+      await save();
+      expect(readDisk('b.lua')).toBe('return 1');
+    },
+  );
+
+  it('downloads a file with its line endings and byte-order mark', async () => {
+    await open({ 'a.lua': '\uFEFF-- ä\r\nreturn 0\r\n' }, [MANUAL_POLLING, NO_WORKER]);
+    expect(readFileSync((await download('#download-script')).path)).toEqual(readFileSync(pathOf('a.lua')));
+  });
+
+  it('keeps its header on one row at 1280 pixels', async () => {
+    await open(
+      { 'a-script-with-a-rather-long-name.lua': 'return 0' },
+      [MANUAL_POLLING, NO_WORKER],
+      'SET k 1',
+    );
+    await page.setViewportSize({ width: 1280, height: 720 });
+    expect((await page.locator('header').boundingBox())?.height).toBeLessThan(65);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(1280);
+  });
+
+  it("keeps a recorded call's name, data and sharing choice apart from the examples, across reloads and restarts", async () => {
+    const engine = new Engine();
+    engine.call('SELECT', 3);
+    engine.call('SET', 'k', 'secret');
+    const input = { script: "return redis.call('GET', 'k')", context: { db: 3, isReadonly: true } };
+    const call = {
+      id: 'a',
+      files: [],
+      input,
+      dataset: datasetOf(engine),
+      name: 'lua/get.lua',
+      caller: 'Called.',
+    };
+    const handleRequest: PageOptions['handleRequest'] = async ({ path }) =>
+      path === 'project' ? jsonResponse(call) : undefined;
+    await visit(handleRequest, []);
+    await page.locator('#now', { hasText: '"secret"' }).waitFor();
+    expect(await page.textContent('#context')).toBe('Runs as it was recorded: read-only, in database 3.');
+    await page.uncheck('#include-data');
+    await page.selectOption('#example', 'vote');
+    await page.locator('#now', { hasText: 'VOTED' }).waitFor();
+    await page.waitForFunction('location.hash.startsWith("#1.")');
+    await page.reload();
+    await page.locator('#now', { hasText: 'VOTED' }).waitFor();
+    expect(await page.inputValue('#example')).toBe('vote');
+    expect(await page.textContent('#keys-now')).not.toContain('secret');
+    expect((await download('#download-script')).name).toBe('script.lua');
+    await page.selectOption('#example', { label: 'lua/get.lua' });
+    await page.locator('#keys-now', { hasText: /^Database 3.*secret/ }).waitFor();
+    expect(await page.isChecked('#include-data')).toBe(false);
+    await server.close();
+    server = await servePage(built, { port: 0, handleRequest });
+    await page.goto(`${server.url}?project`);
+    await page.locator('#with-data').waitFor();
+    expect(await page.isChecked('#include-data')).toBe(false);
   });
 
   it('saves with Caps Lock and with a Cyrillic layout', async () => {
@@ -245,6 +378,8 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
     await page.goto(server.url + link);
     await page.locator('#notice', { hasText: "doesn't contain the data" }).waitFor();
     await page.locator('#now', { hasText: '(nil)' }).waitFor();
+    await page.reload();
+    await page.locator('#notice', { hasText: "doesn't contain the data" }).waitFor();
     await page.goto(`file://${path}`);
     await page.locator('#now', { hasText: '"secret"' }).waitFor();
   });

@@ -99,6 +99,47 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
     expect(await page.locator('#editor').evaluate((editor) => editor.matches(':focus-within'))).toBe(false);
   });
 
+  it('stops at breakpoints, which last through edits and a reload, and says if a line never runs', async () => {
+    const script =
+      'local n = 0\nfor i = 1, 2 do\n  n = n + i\nend\nif n < 0 then\n  n = 0\nend\nreturn n + 39';
+    await write(script);
+    await page.getByText('(integer) 42').waitFor();
+    const toggle = (line: number) =>
+      page.locator('.cm-gutterElement:visible', { hasText: `${line}` }).click();
+    await toggle(6);
+    await page.getByText("This run doesn't reach line 6.").waitFor();
+    await toggle(3);
+    await page.locator('#now', { hasText: /n\s*0\s*i\s*1/ }).waitFor();
+    await page.keyboard.press('F8');
+    await page.locator('#now', { hasText: /n\s*1\s*i\s*2/ }).waitFor();
+    await page.keyboard.press('F8');
+    await page.getByText('(integer) 42').waitFor();
+    await page.keyboard.press('Shift+F8');
+    await page.locator('#now', { hasText: /n\s*1\s*i\s*2/ }).waitFor();
+    await page.locator('.cm-content').press('ControlOrMeta+Home');
+    await page.keyboard.press('Enter');
+    await page.getByText('Variables before line 4').waitFor();
+    await waitForLink({ breakpoints: [4, 7] });
+    const draft = await page.inputValue('#example');
+    await page.selectOption('#example', 'vote');
+    await waitForLink({ example: 'vote' });
+    await page.reload();
+    await page.selectOption('#example', draft);
+    await page.getByText('Variables before line 4').waitFor();
+    expect(await page.locator('.cm-breakpoint').allTextContents()).toEqual(['4', '7']);
+  });
+
+  it('pauses an endless script that writes, and offers Stop when the console runs it', async () => {
+    await write("while true do redis.call('RPUSH', 'log', 'x') end");
+    await page.getByRole('button', { name: 'Stop' }).click();
+    await page.getByText(/You stopped the script here|It may contain an infinite loop/).waitFor();
+    await page.getByRole('button', { name: 'Send script' }).click();
+    await page.getByRole('button', { name: 'Stop' }).click();
+    await page.getByLabel('Output of client 1').getByText('You stopped the script.').waitFor();
+    await typeCommand(1, 'GET stock:tea');
+    await page.getByLabel('Output of client 1').getByText('"5"').waitFor();
+  });
+
   it('shows lint diagnostics in the editor and in the list', async () => {
     await write("if redis.call('EXISTS', 'a') then return 1 end");
     await page.locator('#findings').getByText('EXISTS returns a number').waitFor();
@@ -172,6 +213,8 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
     await page.getByText('so it was terminated').waitFor();
     expect(await page.textContent('#place')).toBe('terminated');
     await waitForLink({ script: "return string.rep('stuck', 1000)" });
+    await typeCommand(1, 'GET stock:tea');
+    await page.getByLabel('Output of client 1').getByText('"5"').waitFor();
     await write('return 42');
     await page.getByText('(integer) 42').waitFor();
   });

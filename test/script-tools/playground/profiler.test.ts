@@ -19,6 +19,13 @@ it("estimates each line, plots the growth, and leaves the playground's data alon
   expect(engine.call('LLEN', 'jobs')).toBe(2);
 });
 
+it('says that the growth of a failing call is unknown because it fails', () => {
+  const script = "return redis.call('GET', KEYS[1]) + 1";
+  expect(profileInput(new Engine(), { ...INPUT, script })?.growth?.summary).toBe(
+    'Its growth is unknown. The call fails, so fix that error first.',
+  );
+});
+
 it('profiles a function, and has no plot without a collection', () => {
   const script = "#!lua name=l\nredis.register_function('f', function()\nreturn 1 end)";
   expect(profileInput(new Engine(), { ...INPUT, script, functionName: 'f' })).toMatchObject({

@@ -128,11 +128,6 @@ describe('running a script in the playground', () => {
       { setupErrors: [/MULTI has no EXEC/] },
     ],
     [
-      'data in another database',
-      { script: 'return 1', data: 'SELECT 1\nSET a 1' },
-      { setupErrors: [/wrote to database 1/] },
-    ],
-    [
       "a link's damaged data",
       { script: 'return 1', dataset: { keys: [{ name: 'a', payload: 'x', ttlMs: 0 }], functions: '' } },
       { setupErrors: [/initial data couldn't be loaded/] },
@@ -149,13 +144,87 @@ describe('running a script in the playground', () => {
       { ...INPUT, script: 'local n = 0\nfor i = 1, 2 do\n\n  n = n + i\nend\nreturn n' },
       always,
     );
-    const found = [1, 2, 3].map(() => workbench.seekLine(3).variables.map(({ text }) => text));
+    const found = [1, 2, 3].map(() => workbench.seekLines([3]).variables.map(({ text }) => text));
     expect(found).toEqual([
       ['0', '1'],
       ['1', '2'],
       ['0', '1'],
     ]);
-    expect(workbench.seekLine(1)).toMatchObject({ step: 1, line: 1 });
+    expect(workbench.seekLines([1])).toMatchObject({ step: 1, line: 1 });
+  });
+
+  it('stays at its step if the wanted line never runs, and says so', async () => {
+    const workbench = new ScriptWorkbench();
+    await workbench.run({ ...INPUT, script: 'local n = 0\nif n > 0 then\n  n = 1\nend\nreturn n' }, always);
+    workbench.goTo(2);
+    expect(workbench.seekLines([3])).toMatchObject({ step: 2, missedLines: [3] });
+  });
+
+  it('continues from breakpoint to breakpoint in both directions, and then to either end', async () => {
+    const workbench = new ScriptWorkbench();
+    await workbench.run(
+      { ...INPUT, script: 'local n = 0\nfor i = 1, 2 do\n  n = n + i\nend\nreturn n' },
+      always,
+    );
+    const visit = (direction: 'back' | 'forward') =>
+      [1, 2, 3, 4].map(() => workbench.continueTo([3, 5], direction).line);
+    expect(visit('back')).toEqual([5, 3, 3, 1]);
+    expect(visit('forward')).toEqual([3, 3, 5, undefined]);
+  });
+
+  it('never moves beyond the step at which an endless script was stopped', async () => {
+    const workbench = new ScriptWorkbench();
+    const script = 'local n = 0\nwhile n >= 0 do\n  n = n + 1\nend\nreturn n';
+    const { stepCount } = await workbench.run({ ...INPUT, script }, async () => false);
+    expect(workbench.seekLines([5])).toMatchObject({ step: stepCount, missedLines: [5] });
+    expect(workbench.seekLines([3])).toMatchObject({ step: 3 });
+    for (const _ of [1, 2]) expect(workbench.continueTo([], 'forward').step).toBe(stepCount);
+  });
+
+  it('shows numbers exactly', async () => {
+    const workbench = new ScriptWorkbench();
+    const script =
+      'local a, b, c = 0, 1700000000123457, {2^63, 1e21, -1/0, 0.5}\nfor i = 1, 10 do a = a + 0.1 end\nreturn a';
+    await workbench.run({ ...INPUT, script }, always);
+    expect(workbench.seekLines([3]).variables.map(({ text }) => text)).toEqual([
+      '0.9999999999999999',
+      '1700000000123457',
+      '{9223372036854775808; 1e+21; -inf; 0.5}',
+    ]);
+  });
+
+  it.each([
+    [2, '1) (integer) 1\n2) 1) "a"\n   2) 1) "0.5"\n      2) "c"\n3) 1) "b"'],
+    [3, '1) (true)\n2) 1# "a" => \n      1) (double) 0.5\n      2) "c"\n3) 1~ "b"'],
+  ] as const)('shows the reply as redis-cli does over RESP%i', async (resp, reply) => {
+    const script = 'redis.setresp(3) return {true, {map = {a = {{double = 0.5}, "c"}}}, {set = {b = true}}}';
+    expect(await new ScriptWorkbench().run({ ...INPUT, script, context: { resp } }, always)).toMatchObject({
+      reply,
+    });
+  });
+
+  it('names the database of each key and command', async () => {
+    const workbench = new ScriptWorkbench();
+    const script = "redis.call('SELECT', 1)\nredis.call('SET', 'a', 'new')";
+    const run = await workbench.run({ ...INPUT, script, data: 'SET a 0\nSELECT 2\nSET a 2' }, always);
+    expect(run.commands.map(({ commandText }) => commandText)).toEqual(['SELECT 1', '[db 1] SET a new']);
+    expect(workbench.goTo(run.stepCount).keys.map(({ db, change }) => [db, change])).toEqual([
+      [0, undefined],
+      [1, 'new'],
+      [2, undefined],
+    ]);
+  });
+
+  it.each([
+    [{ isReadonly: true }, /write flag using \*_ro/],
+    [{ user: { name: 'ann', rules: ['+@all', '~other'] } }, /NOPERM/],
+    [{ user: { name: 'ann', rules: ['+nonsense'] } }, /rejects the ACL rules of ann/],
+  ])("refuses an edited call that the server wouldn't start for %j", async (context, reply) => {
+    const run = await new ScriptWorkbench().run(
+      { ...INPUT, script: '#!lua\nreturn 1', keys: 'a', context },
+      always,
+    );
+    expect(run).toMatchObject({ stepCount: 0, reply: expect.stringMatching(reply) });
   });
 
   it('lets you inspect the last step after you stop the script', async () => {

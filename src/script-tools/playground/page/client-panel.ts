@@ -53,7 +53,7 @@ export class ClientPanel {
   #sendLine(client: number, line: string): void {
     const { lines } = this.#clients[client - 1] as Client;
     appendOutput(lines, 'p', `> ${line}`);
-    this.#engineClient.send({ kind: 'type', client, line });
+    this.#engineClient.sendToConsole({ kind: 'type', client, line, input: this.#getInput() });
   }
 
   showOutput(client: number, text: string, isWaiting: boolean): void {
@@ -87,7 +87,7 @@ export class ClientPanel {
     );
     script.addEventListener('click', () => {
       appendOutput(lines, 'p', '> (the script in the editor)');
-      this.#engineClient.send({ kind: 'eval', client: number, input: this.#getInput() });
+      this.#engineClient.sendToConsole({ kind: 'eval', client: number, input: this.#getInput() });
     });
     this.#handlePromptInput(prompt, hint, (line) => this.#sendLine(number, line));
     const head = element(

@@ -4,9 +4,9 @@
  */
 import { autocompletion, type CompletionContext, type CompletionResult } from '@codemirror/autocomplete';
 import type { Diagnostic } from '@codemirror/lint';
-import type { EditorState, Extension } from '@codemirror/state';
+import type { ChangeSpec, EditorState, Extension } from '@codemirror/state';
 import { type EditorView, hoverTooltip } from '@codemirror/view';
-import type { PageDiagnostic } from '../protocol.ts';
+import type { Edits, PageDiagnostic } from '../protocol.ts';
 import { element } from './element.ts';
 import type { EngineClient } from './engine-client.ts';
 
@@ -39,10 +39,13 @@ export function diagnosticOf(state: EditorState, finding: PageDiagnostic): Diagn
   return { from, to: Math.min(from + word.length, state.doc.length), severity, message, actions };
 }
 
-export type Edits = NonNullable<PageDiagnostic['fix']>['edits'];
 
 export function applyEdits(view: EditorView, edits: Edits): void {
-  view.dispatch({ changes: edits.map(({ start, end, text }) => ({ from: start, to: end, insert: text })) });
+  view.dispatch({ changes: toChanges(edits) });
+}
+
+export function toChanges(edits: Edits): ChangeSpec {
+  return edits.map(({ start, end, text }) => ({ from: start, to: end, insert: text }));
 }
 
 async function completeAtCursor(

@@ -1,27 +1,43 @@
 /** The script editor: CodeMirror, with completion and diagnostics for Redis Lua from the worker. */
 import { closeBrackets } from '@codemirror/autocomplete';
-import { defaultKeymap, history, historyKeymap, indentWithTab } from '@codemirror/commands';
+import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory } from '@codemirror/commands';
 import { bracketMatching, StreamLanguage } from '@codemirror/language';
 import { lua } from '@codemirror/legacy-modes/mode/lua';
 import { setDiagnostics } from '@codemirror/lint';
 import { EditorState, type Extension } from '@codemirror/state';
 import { EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view';
-import type { PageDiagnostic, ProfileResult } from '../protocol.ts';
+import type { Edits, PageDiagnostic, ProfileResult } from '../protocol.ts';
+import { BREAKPOINTS, setBreakpoints } from './breakpoints.ts';
 import {
   applyEdits,
   createEditorHelp,
   diagnosticOf,
-  type Edits,
   offsetOf,
   type QueryWorker,
+  toChanges,
 } from './editor-help.ts';
 import { EDITOR_THEME } from './style/editor-theme.ts';
 import { LINE_MARKS, setLineTimes, setNextLine } from './style/line-mark.ts';
 
+export interface OpenedScript {
+  readonly id: string;
+  /** Has LF line endings. */
+  readonly text: string;
+  readonly breakpoints: readonly number[];
+  /** Finds the lines that have changed since this script was last open. Without it, the whole text is replaced. */
+  readonly listEdits: ((oldText: string, newText: string) => Edits) | undefined;
+}
+
 export interface Editor {
   readonly text: string;
-  /** Opens another script. This also clears the undo history. */
-  open(text: string): void;
+  breakpoints: readonly number[];
+  /** Names the open script. Each ID has its own undo history. */
+  scriptId: string;
+  /**
+   * Opens a script, or a newer text of one that was open before. That change can be undone, and the breakpoints move
+   * with their lines.
+   */
+  open(script: OpenedScript): void;
   showDiagnostics(findings: readonly PageDiagnostic[]): void;
   /** Highlights the line that will run next. */
   highlightLine(line: number | undefined): void;
@@ -38,17 +54,24 @@ export interface EditorCallbacks {
   /** Called after each edit. */
   readonly onEdit: () => void;
   readonly queryWorker: QueryWorker;
-  /** Called when the user clicks a line number or presses F8. */
-  readonly seekLine: (line: number) => void;
+  /** Called when the breakpoints change without an edit, with the line of one that the user has just set. */
+  readonly onBreakpointsChanged: (addedLine?: number) => void;
 }
 
-function createEditorExtensions({ onEdit, queryWorker, seekLine }: EditorCallbacks): Extension {
-  const seekFrom = ({ state }: EditorView, at: number): boolean => {
-    seekLine(state.doc.lineAt(at).number);
+function createEditorExtensions({ onEdit, queryWorker, onBreakpointsChanged }: EditorCallbacks): Extension {
+  const toggleBreakpoint = (view: EditorView, at: number): boolean => {
+    const { number } = view.state.doc.lineAt(at);
+    const lines = view.state.field(BREAKPOINTS);
+    const isNew = !lines.includes(number);
+    view.dispatch({
+      effects: setBreakpoints.of(isNew ? [...lines, number] : lines.filter((each) => each !== number)),
+    });
+    onBreakpointsChanged(isNew ? number : undefined);
     return true;
   };
   return [
-    lineNumbers({ domEventHandlers: { click: (view, { from }) => seekFrom(view, from) } }),
+    lineNumbers({ domEventHandlers: { click: (view, { from }) => toggleBreakpoint(view, from) } }),
+    BREAKPOINTS,
     history(),
     EditorView.lineWrapping,
     placeholder("Type a Lua script, such as: return redis.call('PING')"),
@@ -59,7 +82,7 @@ function createEditorExtensions({ onEdit, queryWorker, seekLine }: EditorCallbac
     LINE_MARKS,
     createEditorHelp(queryWorker),
     keymap.of([
-      { key: 'F8', run: (view) => seekFrom(view, view.state.selection.main.head) },
+      { key: 'Mod-b', run: (view) => toggleBreakpoint(view, view.state.selection.main.head) },
       ...defaultKeymap.filter(({ key }) => key !== 'Mod-Enter'),
       ...historyKeymap,
       indentWithTab,
@@ -72,6 +95,14 @@ function createEditorExtensions({ onEdit, queryWorker, seekLine }: EditorCallbac
       if (docChanged) onEdit();
     }),
   ];
+}
+
+/** Returns the state for a script that is opened. @param earlier its state when it was last open */
+function reopen(earlier: EditorState, { text, breakpoints, listEdits }: OpenedScript): EditorState {
+  const oldText = earlier.doc.toString();
+  if (oldText === text) return earlier.update({ effects: setBreakpoints.of(breakpoints) }).state;
+  const changes = toChanges(listEdits?.(oldText, text) ?? [{ start: 0, end: oldText.length, text }]);
+  return earlier.update({ changes, annotations: isolateHistory.of('full') }).state;
 }
 
 function selectLine(view: EditorView, line: number): void {
@@ -99,13 +130,26 @@ export function makeEditor(container: HTMLElement, callbacks: EditorCallbacks): 
   };
   const extensions = createEditorExtensions({ ...callbacks, queryWorker });
   const view = new EditorView({ state: EditorState.create({ extensions }), parent: root, root });
+  const statesById = new Map<string, EditorState>();
   return {
+    scriptId: '',
     get text() {
       return view.state.doc.toString();
     },
-    open(text) {
+    get breakpoints() {
+      return view.state.field(BREAKPOINTS);
+    },
+    set breakpoints(lines) {
+      view.dispatch({ effects: setBreakpoints.of(lines) });
+    },
+    open(script) {
       opened++;
-      view.setState(EditorState.create({ doc: text, extensions }));
+      // A file is empty until it has been read, and Undo must not go back to that.
+      if (view.state.doc.length > 0) statesById.set(this.scriptId, view.state);
+      else statesById.delete(this.scriptId);
+      this.scriptId = script.id;
+      const earlier = statesById.get(script.id) ?? EditorState.create({ doc: script.text, extensions });
+      view.setState(reopen(earlier, script));
     },
     showDiagnostics: (findings) =>
       view.dispatch(

@@ -19,9 +19,12 @@ import { startWorker } from './worker-start.ts';
  */
 const STOP_TIMEOUT_MS = 1500;
 const START_TIMEOUT_MS = 5000;
+/** The page offers Stop once a console command has taken this long. */
+const SLOW_COMMAND_MS = 200;
 
 export interface EngineListener {
   onMessage(message: FromWorker): void;
+  onConsoleBusy(isBusy: boolean): void;
   /** Called after an unresponsive worker has been replaced. The last run is lost. */
   onWorkerReplaced(): void;
 }
@@ -40,6 +43,10 @@ export class EngineClient {
   #watchdogTimer: number | undefined;
   #isReady = false;
   #isStopping = false;
+  /** Whether the latest run is executing Lua, or hasn't begun yet. */
+  #isScriptRunning = false;
+  #pendingCommandCount = 0;
+  #slowCommandTimer: number | undefined;
   #dataset: Dataset | undefined;
   #queryCount = 0;
   readonly #pendingQueries = new Map<number, (answer: Completions | HoverInfo | undefined) => void>();
@@ -57,6 +64,7 @@ export class EngineClient {
 
   run(input: Input): void {
     const id = ++this.#runId;
+    this.#isScriptRunning = true;
     this.#isStopping = false;
     this.#isStepRequestPending = false;
     this.#pendingStep = undefined;
@@ -80,8 +88,20 @@ export class EngineClient {
     this.send({ kind: 'seek', id: this.#runId, line });
   }
 
-  /** Pauses the script at its current line. */
+  /** Goes to the next or previous breakpoint. */
+  continueTo(lines: readonly number[], direction: 'forward' | 'back'): void {
+    this.send({ kind: 'continue', id: this.#runId, lines, direction });
+  }
+
+  sendToConsole(message: Extract<ToWorker, { readonly kind: 'type' | 'eval' }>): void {
+    this.send(message);
+    if (++this.#pendingCommandCount === 1)
+      this.#slowCommandTimer = setTimeout(() => this.#listener.onConsoleBusy(true), SLOW_COMMAND_MS);
+  }
+
+  /** Pauses the script at its current line, or ends one that the console has sent. */
   stop(): void {
+    if (!this.#isScriptRunning && this.#pendingCommandCount === 0) return;
     this.send({ kind: 'stop' });
     this.#isStopping = true;
     this.#startWatchdog(STOP_TIMEOUT_MS);
@@ -119,7 +139,12 @@ export class EngineClient {
 
   #onMessage(message: FromWorker): void {
     // Other messages may have been sent before the script got stuck, so only its end shows that it has stopped.
-    if (message.kind === 'ran') this.#isStopping = false;
+    if (message.kind === 'halted' && message.id === this.#runId) this.#isScriptRunning = false;
+    if (message.kind === 'console-idle' && --this.#pendingCommandCount === 0) {
+      clearTimeout(this.#slowCommandTimer);
+      this.#listener.onConsoleBusy(false);
+    }
+    this.#isStopping &&= this.#isScriptRunning || this.#pendingCommandCount > 0;
     if (!this.#isStopping) clearTimeout(this.#watchdogTimer);
     this.#isReady = true;
     if (message.kind === 'answer') this.#resolveQuery(message.queryId, message.answer);
@@ -139,6 +164,9 @@ export class EngineClient {
   #replaceWorker(): void {
     this.#worker.terminate();
     for (const number of this.#pendingQueries.keys()) this.#resolveQuery(number, undefined);
+    clearTimeout(this.#slowCommandTimer);
+    this.#pendingCommandCount = 0;
+    this.#isScriptRunning = false;
     this.#isReady = false;
     this.#isStopping = false;
     this.#isStepRequestPending = false;

@@ -2,12 +2,15 @@
  * The file menu, the Save button and the banner for conflicts, shown when `tidelock play` serves a project. The editor
  * always shows the text of the menu's entry. That file is polled, so changes from another editor appear in the page.
  */
-import type { Input } from '../protocol.ts';
+import type { FileFormat } from '../encode-text.ts';
+import type { Input, Project } from '../protocol.ts';
 import { element, elementById } from './element.ts';
+import { ConflictView } from './file/conflict-view.ts';
 import { createFileSource } from './file/file-source.ts';
-import { type FileState, OpenFile } from './file/open-file.ts';
-import { readTabState, type TabState, writeTabState } from './file/tab-storage.ts';
+import { sendEdits } from './file/hand-over.ts';
+import { OpenFile } from './file/open-file.ts';
 import type { LinkState } from './link.ts';
+import type { FileState, TabState, TabStorage } from './tab-storage.ts';
 
 /** How often to check the open file for changes on disk. */
 const POLL_INTERVAL_MS = 1000;
@@ -15,15 +18,22 @@ const POLL_INTERVAL_MS = 1000;
 interface Entry {
   readonly file: OpenFile;
   readonly option: HTMLOptionElement;
-  readonly isLink: boolean;
+  readonly hasNoFile: boolean;
+}
+
+export interface FileBarCallbacks {
+  /** Fills the form with a file's script and call. */
+  showInput(input: Partial<Input>, name: string): void;
+  showNotice(text: string): void;
 }
 
 export class FileBar {
-  readonly #showInput: (input: Partial<Input>) => void;
+  readonly #callbacks: FileBarCallbacks;
+  readonly #storage: TabStorage;
+  readonly #conflictView = new ConflictView();
   readonly #menu = elementById('file', HTMLSelectElement);
   readonly #saveButton = elementById('save', HTMLButtonElement);
   readonly #entries = new Map<string, Entry>();
-  readonly #tabId: string;
   #current: OpenFile;
   /** The input of the current file that the form shows. */
   #shownInput: FileState['input'] | undefined;
@@ -31,28 +41,16 @@ export class FileBar {
   #rejected: OpenFile | undefined;
   #pendingRequestCount = 0;
 
-  /** Whether there is any file to show. Unsaved edits are shown even if their file has been deleted. */
-  static isNeeded(paths: readonly string[]): boolean {
-    return paths.length > 0 || readTabState().files.length > 0;
-  }
-
-  /**
-   * @param firstCall the keys and arguments for the first file; without them, the server makes up a call
-   * @param showInput fills the form
-   */
-  constructor(
-    paths: readonly string[],
-    firstCall: Partial<Input>,
-    showInput: (input: Partial<Input>) => void,
-  ) {
-    this.#showInput = showInput;
-    const { id, files } = readTabState();
-    this.#tabId = id;
+  /** @param project its `input` has the keys and arguments for the first file; without them, the server makes up a call */
+  constructor({ files: paths, input: firstCall }: Project, storage: TabStorage, callbacks: FileBarCallbacks) {
+    this.#callbacks = callbacks;
+    this.#storage = storage;
+    const { files } = storage.state;
     const kept = new Map(files.map((state) => [state.name, state]));
     for (const name of new Set([...paths, ...kept.keys()])) {
       const state = kept.get(name);
       const input = { ...(name === paths[0] && firstCall), script: '' };
-      this.#addEntry(name, state?.isLink ?? false, state ?? { input });
+      this.#addEntry(name, state?.hasNoFile ?? false, state ?? { input });
     }
     this.#current = this.#selectedFile();
     this.#listen();
@@ -62,23 +60,37 @@ export class FileBar {
 
   /** The fields that identify the open file in this tab's URL. */
   get place(): { readonly file: string; readonly tab: string } {
-    return { file: this.#current.name, tab: this.#tabId };
+    return { file: this.#current.name, tab: this.#storage.state.id };
+  }
+
+  get format(): FileFormat | undefined {
+    return this.#current.state.base.format;
   }
 
   get hasUnsavedEdits(): boolean {
     return [...this.#entries.values()].some(({ file }) => file.isUnsaved);
   }
 
-  /** Opens the first file, or a link. A link's script never replaces a file's text: it gets an entry of its own. */
-  async open(link?: LinkState): Promise<void> {
-    if (link === undefined) return this.#switchTo(this.#current);
-    const { file: name = '', tab, step, example, typed, omittedKeyCount, ...input } = link;
+  /** Opens a file, by default the first. */
+  openFile(name = ''): Promise<void> {
+    return this.#switchTo(this.#entries.get(name)?.file ?? this.#current);
+  }
+
+  /** Opens a link. Its script never replaces a file's text: it gets an entry of its own. */
+  async openLink(link: LinkState): Promise<void> {
+    const { file: name = '', tab, project, step, example, typed, ...input } = link;
     const named = this.#entries.get(name)?.file;
     await named?.refresh();
-    const isOwnUrl = named !== undefined && tab === this.#tabId;
-    const isSameScript = named?.state.input.script === input.script;
+    const isOwnUrl = named !== undefined && tab === this.#storage.state.id;
+    // The file takes over the link's call, unless that would replace its setup commands.
+    const { script, data } = named?.state.input ?? {};
+    const isSameScript = named !== undefined && script === input.script && (!data || data === input.data);
     if (isSameScript && !isOwnUrl) named.edit(input);
-    await this.#switchTo(isOwnUrl || isSameScript ? named : this.#addLink(input));
+    await this.#switchTo(
+      isOwnUrl || isSameScript
+        ? named
+        : this.#addCopy('Script from link', input, 'it comes from a link, not from a file'),
+    );
   }
 
   /** Records an edit in the form. */
@@ -95,13 +107,21 @@ export class FileBar {
   #listen(): void {
     this.#menu.addEventListener('change', () => void this.#switchTo(this.#selectedFile()));
     this.#saveButton.addEventListener('click', () => void this.save());
-    elementById('overwrite', HTMLButtonElement).addEventListener(
-      'click',
-      () => void this.#saveWith((file) => file.overwrite()),
-    );
+    elementById('overwrite', HTMLButtonElement).addEventListener('click', () => {
+      this.#keepVersion('disk version', this.#current.diskText);
+      void this.#saveWith((file) => file.overwrite());
+    });
     elementById('discard', HTMLButtonElement).addEventListener('click', () => {
+      this.#keepVersion('discarded edits', this.#current.state.input.script);
       this.#current.discardEdits();
       this.#update();
+    });
+    elementById('move-edits', HTMLButtonElement).addEventListener('click', () => {
+      const { id, drafts, ...edits } = this.#storage.state;
+      sendEdits(elementById('new-address', HTMLInputElement).value, {
+        ...edits,
+        openFile: this.#current.name,
+      }).catch((error: Error) => this.#callbacks.showNotice(error.message));
     });
     setInterval(() => {
       if (!document.hidden && this.#pendingRequestCount === 0) void this.#track(this.#current.refresh());
@@ -112,18 +132,33 @@ export class FileBar {
     return (this.#entries.get(this.#menu.value) as Entry).file;
   }
 
-  #addEntry(name: string, isLink: boolean, state: Partial<FileState>): OpenFile {
-    const file = new OpenFile(name, isLink ? undefined : createFileSource(name), state);
+  #addEntry(name: string, hasNoFile: boolean, state: Partial<FileState>): OpenFile {
+    const file = new OpenFile(name, hasNoFile ? undefined : createFileSource(name), state);
     const option = element('option', { value: name }, name);
-    this.#entries.set(name, { file, option, isLink });
+    this.#entries.set(name, { file, option, hasNoFile });
     this.#menu.append(option);
     return file;
   }
 
-  #addLink(input: Input): OpenFile {
-    const number = [...this.#entries.values()].filter(({ isLink }) => isLink).length + 1;
-    const base = { text: input.script, version: '', readOnlyReason: 'it comes from a link, not from a file' };
-    return this.#addEntry(`Script from link ${number}`, true, { base, input });
+  /** Adds an entry without a file. Its name is the title and the first number that is free. */
+  #addCopy(title: string, input: FileState['input'], readOnlyReason: string): OpenFile {
+    let number = 1;
+    while (this.#entries.has(`${title} ${number}`)) number++;
+    return this.#addEntry(`${title} ${number}`, true, {
+      base: { text: input.script, version: '', readOnlyReason },
+      input,
+    });
+  }
+
+  /** Keeps the losing side of a conflict in the menu, so that a wrong click loses nothing. */
+  #keepVersion(what: string, script: string): void {
+    const { name, state } = this.#current;
+    const copy = this.#addCopy(
+      `${name}: ${what}`,
+      { ...state.input, script },
+      `it is only a copy of ${name}`,
+    );
+    this.#callbacks.showNotice(`The other text is still in the File menu, as "${copy.name}".`);
   }
 
   #switchTo(file: OpenFile): Promise<void> {
@@ -148,10 +183,10 @@ export class FileBar {
 
   /** Makes the form, the controls and the tab's storage match the files. */
   #update(): void {
-    const { state, problem = '', isUnsaved, hasConflict } = this.#current;
+    const { state, problem = '', isUnsaved, hasConflict, diskText, isServerGone } = this.#current;
     if (state.input !== this.#shownInput) {
       this.#shownInput = state.input;
-      this.#showInput(state.input);
+      this.#callbacks.showInput(state.input, this.#current.name);
     }
     if (problem === '') this.#rejected = undefined;
     for (const { file, option } of this.#entries.values())
@@ -166,19 +201,21 @@ export class FileBar {
     setText(elementById('file-message', HTMLElement), isRejected ? `Not saved. ${problem}` : problem);
     elementById('overwrite', HTMLButtonElement).hidden = !hasConflict;
     elementById('discard', HTMLButtonElement).hidden = !hasConflict;
+    elementById('restart', HTMLElement).hidden = !isServerGone;
+    this.#conflictView.show(hasConflict ? [diskText, state.input.script] : undefined);
     this.#store();
   }
 
   #store(): void {
     const files = [...this.#entries.values()].flatMap(
-      ({ file: { name, state, isUnsaved }, isLink }): TabState['files'] => {
-        if (isUnsaved || isLink) return [{ name, isLink, ...state }];
+      ({ file: { name, state, isUnsaved }, hasNoFile }): TabState['files'] => {
+        if (isUnsaved || hasNoFile) return [{ name, hasNoFile, ...state }];
         // A saved file is read again, so only its call is kept.
         const call = { ...state.input, script: '' };
-        return call.keys === undefined ? [] : [{ name, isLink, input: call }];
+        return call.keys === undefined ? [] : [{ name, hasNoFile, input: call }];
       },
     );
-    writeTabState({ id: this.#tabId, files });
+    this.#storage.update({ files });
   }
 }
 

@@ -1,9 +1,13 @@
 /**
  * The left half of the page: the editor, the lint diagnostics, and the fields for KEYS, ARGV and the setup commands.
  */
-import type { Dataset, Input, PageDiagnostic, ProfileResult } from '../protocol.ts';
-import { type Editor, type EditorCallbacks, makeEditor } from './editor.ts';
+import { describeContext } from '../../debugger/call-context.ts';
+import type { Input, PageDiagnostic, ProfileResult } from '../protocol.ts';
+import { type Editor, type EditorCallbacks, makeEditor, type OpenedScript } from './editor.ts';
 import { element, elementById } from './element.ts';
+
+/** The parts of an input that have no field. */
+type FixedInput = Pick<Input, 'nowMs' | 'dataset' | 'ignoresProjectData' | 'omittedKeyCount' | 'context'>;
 
 export class InputForm {
   readonly #editor: Editor;
@@ -14,16 +18,20 @@ export class InputForm {
     data: elementById('data', HTMLTextAreaElement),
     server: elementById('server', HTMLSelectElement),
   };
-  #nowMs = Date.now();
-  #dataset: Dataset | undefined;
+  #fixed: FixedInput = { nowMs: Date.now() };
 
   constructor(callbacks: EditorCallbacks) {
     this.#editor = makeEditor(elementById('editor', HTMLElement), callbacks);
     for (const field of Object.values(this.#fields)) field.addEventListener('input', callbacks.onEdit);
+    elementById('clear-breakpoints', HTMLButtonElement).addEventListener('click', () => {
+      this.#editor.breakpoints = [];
+      callbacks.onBreakpointsChanged();
+    });
   }
 
   get input(): Input {
     const { functionName, keys, args, data, server } = this.#fields;
+    const { breakpoints } = this.#editor;
     return {
       script: this.#editor.text,
       functionName: functionName.value,
@@ -31,8 +39,8 @@ export class InputForm {
       args: args.value,
       data: data.value,
       server: server.value,
-      nowMs: this.#nowMs,
-      dataset: this.#dataset,
+      breakpoints: breakpoints.length === 0 ? undefined : breakpoints,
+      ...this.#fixed,
     };
   }
 
@@ -41,14 +49,44 @@ export class InputForm {
     return [...this.#fields.server.options].map(({ value }) => value);
   }
 
-  /** Fills all fields but Server, which is the same for every script. */
-  open(input: Partial<Input>): void {
-    const { script = '', nowMs = Date.now(), dataset } = input;
-    this.#editor.open(script);
-    this.#nowMs = nowMs;
-    this.#dataset = dataset;
+  /**
+   * Fills all fields but Server, which is the same for every script.
+   * @param id names the script, for its undo history
+   */
+  open(input: Partial<Input>, id: string, listEdits?: OpenedScript['listEdits']): void {
+    const {
+      script = '',
+      breakpoints = [],
+      nowMs = Date.now(),
+      dataset,
+      ignoresProjectData,
+      omittedKeyCount,
+      context,
+    } = input;
+    this.#editor.open({ id, text: script, breakpoints, listEdits });
+    this.#fixed = { nowMs, dataset, ignoresProjectData, omittedKeyCount, context };
+    const how = describeContext(context);
+    elementById('context', HTMLElement).textContent = how && `Runs as it was recorded: ${how}.`;
     for (const name of ['functionName', 'keys', 'args', 'data'] as const)
       this.#fields[name].value = input[name] ?? '';
+  }
+
+  /** Hands the open script's undo history to another ID, as when an example becomes a draft. */
+  rename(id: string): void {
+    this.#editor.scriptId = id;
+  }
+
+  /** Lists the breakpoints below the editor, or says how to set one. @param missedLines lines that the run doesn't reach */
+  showBreakpoints(missedLines?: readonly number[]): void {
+    const { breakpoints } = this.#editor;
+    const list = (lines: readonly number[]): string =>
+      `line${lines.length > 1 ? 's' : ''} ${lines.join(', ')}`;
+    const status = elementById('breakpoint-status', HTMLElement);
+    status.classList.toggle('notice', missedLines !== undefined);
+    if (missedLines !== undefined) status.textContent = `This run doesn't reach ${list(missedLines)}.`;
+    else if (breakpoints.length > 0) status.textContent = `Stops at ${list(breakpoints)}. F8 continues.`;
+    else status.textContent = 'Click a line number to set a breakpoint.';
+    elementById('clear-breakpoints', HTMLButtonElement).hidden = breakpoints.length === 0;
   }
 
   selectServer(server = ''): void {

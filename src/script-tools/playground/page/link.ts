@@ -3,6 +3,7 @@
  * browsers never send to a server. The fragment starts with a format version, such as `1.`. Newer versions may only add
  * fields, so an older page can still open the fields it knows.
  */
+import type { CallContext } from '../../debugger/call-context.ts';
 import type { Dataset, Input } from '../protocol.ts';
 
 /** The state that a link contains. */
@@ -17,8 +18,8 @@ export interface LinkState extends Input {
   readonly file?: string | undefined;
   /** The id of the tab that has that file open. */
   readonly tab?: string | undefined;
-  /** The number of keys that the script started with, but that the sender left out. */
-  readonly omittedKeyCount?: number | undefined;
+  /** The id of the project whose page has written this URL. Other links don't run on a recorded call's data. */
+  readonly project?: string | undefined;
 }
 
 export interface DecodedLink {
@@ -28,8 +29,11 @@ export interface DecodedLink {
   readonly problem?: string;
 }
 
-/** Version 2 added `dataset`. A link without one is written as version 1, which older pages open without a warning. */
-const LINK_FORMAT_VERSION = 2;
+/**
+ * Version 2 added `dataset`. Version 3 added `context`, and keys outside database 0. A link is written in the oldest
+ * version that replays it correctly, because an older page warns about a newer one.
+ */
+const LINK_FORMAT_VERSION = 3;
 const LINK_PATTERN = /^#(\d{1,9})\.([\w-]+)$/;
 /** The limit for a decompressed link, which guards against decompression bombs. */
 const MAX_DECOMPRESSED_BYTES = 20_000_000;
@@ -40,8 +44,6 @@ class LinkTooLargeError extends Error {
 }
 
 const BROKEN_LINK_MESSAGE = 'This link is broken. Check that you copied all of it.';
-const OMITTED_DATA_MESSAGE =
-  "This link doesn't contain the data that the script started with, so the sender may have seen another reply.";
 const NEWER_VERSION_MESSAGE =
   'This link is from a newer version of the playground, so some of its settings were ignored.';
 
@@ -51,10 +53,12 @@ export function isLink(text: string): boolean {
 
 /** @throws Error with a message for the visitor, if the link would be too large to open */
 export async function encodeLink(saved: LinkState): Promise<string> {
-  const json = new TextEncoder().encode(JSON.stringify(saved));
-  if (json.length > MAX_DECOMPRESSED_BYTES) throw new LinkTooLargeError();
-  const packed = await transformBytes(json, new CompressionStream('deflate-raw'));
-  return `#${saved.dataset === undefined ? 1 : LINK_FORMAT_VERSION}.${toBase64(packed)}`;
+  return `#${versionFor(saved)}.${await compressFields(saved)}`;
+}
+
+function versionFor({ dataset, context }: LinkState): number {
+  if (context !== undefined || dataset?.keys.some(({ db, isInLastMs }) => db || isInLastMs)) return 3;
+  return dataset === undefined ? 1 : 2;
 }
 
 /**
@@ -79,12 +83,25 @@ export async function decodeLink(link: string, servers: readonly string[]): Prom
     };
   const isLess = found?.server !== undefined && found.server !== state.server;
   if (isNewer || isLess) return { state, problem: NEWER_VERSION_MESSAGE };
-  return state.omittedKeyCount ? { state, problem: OMITTED_DATA_MESSAGE } : { state };
+  const problem = describeOmittedData(state);
+  return problem === undefined ? { state } : { state, problem };
+}
+
+export function describeOmittedData({ omittedKeyCount }: Partial<Input>): string | undefined {
+  if (!omittedKeyCount) return undefined;
+  return "This link doesn't contain the data that the script started with, so the sender may have seen another reply.";
 }
 
 type LinkFields = Readonly<Record<string, unknown>>;
 
-async function decompressFields(text: string): Promise<LinkFields | undefined> {
+/** @throws Error with a message for the visitor, if the result would be too large to open */
+export async function compressFields(fields: object): Promise<string> {
+  const json = new TextEncoder().encode(JSON.stringify(fields));
+  if (json.length > MAX_DECOMPRESSED_BYTES) throw new LinkTooLargeError();
+  return toBase64(await transformBytes(json, new CompressionStream('deflate-raw')));
+}
+
+export async function decompressFields(text: string): Promise<LinkFields | undefined> {
   const bytes = await transformBytes(fromBase64(text), new DecompressionStream('deflate-raw'));
   const found: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
   return typeof found === 'object' && found !== null ? (found as LinkFields) : undefined;
@@ -92,12 +109,13 @@ async function decompressFields(text: string): Promise<LinkFields | undefined> {
 
 function stateFromFields(fields: LinkFields | undefined, servers: readonly string[]): LinkState | undefined {
   if (typeof fields?.script !== 'string') return undefined;
-  const { dataset } = fields;
+  const { dataset, context, breakpoints } = fields;
   if (dataset !== undefined && !isDataset(dataset)) return undefined;
+  if (context !== undefined && !isContext(context)) return undefined;
   const text = (name: string): string => (typeof fields[name] === 'string' ? fields[name] : '');
   const count = (name: string): number | undefined => {
     const value = fields[name];
-    return Number.isSafeInteger(value) && Number(value) >= 0 ? Number(value) : undefined;
+    return isCount(value) ? value : undefined;
   };
   const server = text('server');
   return {
@@ -113,9 +131,24 @@ function stateFromFields(fields: LinkFields | undefined, servers: readonly strin
     typed: text('typed') || undefined,
     file: text('file') || undefined,
     tab: text('tab') || undefined,
+    project: text('project') || undefined,
     omittedKeyCount: count('omittedKeyCount'),
     dataset,
+    context,
+    ignoresProjectData: fields.ignoresProjectData === true || undefined,
+    breakpoints: Array.isArray(breakpoints) ? breakpoints.filter(isCount) : undefined,
   };
+}
+
+const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && Number(value) >= 0;
+
+function isContext(value: unknown): value is CallContext {
+  if (typeof value !== 'object' || value === null) return false;
+  const { db = 0, resp = 2, user = { name: '', rules: [] }, config } = value as LinkFields;
+  const { name, rules } = Object(user) as LinkFields;
+  const { databases = 16 } = Object(config) as LinkFields;
+  const isUser = typeof name === 'string' && Array.isArray(rules);
+  return isUser && isCount(db) && isCount(databases) && db < databases && (resp === 2 || resp === 3);
 }
 
 function isDataset(value: unknown): value is Dataset {

@@ -1,4 +1,5 @@
 /** Starts the page. */
+import type { Project } from '../protocol.ts';
 import { elementById } from './element.ts';
 import { Playground } from './playground.ts';
 import { setUpThemeToggle } from './style/theme.ts';
@@ -6,4 +7,11 @@ import { setUpThemeToggle } from './style/theme.ts';
 // Hide the header inside an iframe, because the surrounding page has its own.
 document.body.classList.toggle('embedded', window.parent !== window);
 setUpThemeToggle(elementById('theme', HTMLButtonElement));
-void new Playground().start();
+
+async function start(): Promise<void> {
+  const project =
+    location.search === '?project' ? ((await (await fetch('project')).json()) as Project) : undefined;
+  await new Playground(project).start();
+}
+
+void start();

@@ -104,9 +104,12 @@ const CHANGE_SIGNS = { new: '+', gone: '−', changed: '~' } as const;
 const CHANGE_LABELS = { new: 'new', gone: 'deleted', changed: 'changed' } as const;
 
 export function renderData({ keys, hiddenKeyCount }: KeyList): readonly Node[] {
-  if (keys.length === 0) return [element('p', { class: 'quiet' }, 'The database is empty.')];
+  if (keys.length === 0) return [element('p', { class: 'quiet' }, 'There are no keys.')];
   return [
-    element('ul', { class: 'keys' }, ...keys.map(renderKey)),
+    ...[...new Set(keys.map(({ db }) => db))].flatMap((db) => [
+      element('p', { class: 'database' }, `Database ${db}`),
+      element('ul', { class: 'keys' }, ...keys.filter((key) => key.db === db).map(renderKey)),
+    ]),
     ...(hiddenKeyCount > 0
       ? [element('p', { class: 'quiet' }, `and ${hiddenKeyCount.toLocaleString('en')} more keys`)]
       : []),

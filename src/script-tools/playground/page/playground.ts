@@ -6,11 +6,12 @@
 import { EXAMPLES } from '../example/all.ts';
 import type { FromWorker, Input, KeyList, ProfileResult, Project, Run, StepState } from '../protocol.ts';
 import { ClientPanel } from './client-panel.ts';
+import type { OpenedScript } from './editor.ts';
 import { element, elementById } from './element.ts';
 import { EngineClient } from './engine-client.ts';
-import { FileBar } from './file-bar.ts';
+import type { FileBar } from './file-bar.ts';
 import { InputForm } from './input-form.ts';
-import { decodeLink, encodeLink, type LinkState } from './link.ts';
+import { decodeLink, describeOmittedData, encodeLink, type LinkState } from './link.ts';
 import {
   renderCommands,
   renderCurrentStep,
@@ -19,9 +20,10 @@ import {
   showCost,
   showPreview,
 } from './outcome.ts';
-import { ScriptMenu } from './script-menu.ts';
+import { PROJECT_ID, ScriptMenu } from './script-menu.ts';
 import { ShareBar } from './share-bar.ts';
 import { registerShortcuts } from './shortcut.ts';
+import { TabStorage } from './tab-storage.ts';
 import { Timeline } from './timeline.ts';
 
 /** The script runs once the user has stopped typing for this long. */
@@ -33,26 +35,30 @@ export class Playground {
   readonly #form = new InputForm({
     onEdit: () => this.#onEdit(),
     queryWorker: (request) => this.#engineClient.query(request),
-    seekLine: (line) => this.#engineClient.seekLine(line),
+    onBreakpointsChanged: (addedLine) => this.#onBreakpointsChanged(addedLine),
   });
   readonly #timeline = new Timeline({
     run: () => this.run(),
     stop: () => this.#engineClient.stop(),
     goToStep: (step) => this.#engineClient.goToStep(step),
+    continueTo: (direction) => this.#engineClient.continueTo(this.#form.input.breakpoints ?? [], direction),
   });
   readonly #engineClient = new EngineClient({
     onMessage: (message) => this.#onMessage(message),
+    onConsoleBusy: (isBusy) => this.#timeline.showBusy('console', isBusy),
     onWorkerReplaced: () => this.#showTerminated(),
   });
   readonly #clientPanel = new ClientPanel(this.#engineClient, () => this.#form.input);
-  readonly #menu = new ScriptMenu((input) => this.#switchTo(input));
+  /** The Lua files, data or recorded call that `tidelock play` serves. */
+  readonly #project: Project | undefined;
+  readonly #storage: TabStorage;
+  readonly #menu: ScriptMenu;
   readonly #shareBar = new ShareBar({
     getState: () => this.#linkState,
-    getPath: () => this.#fileBar?.place.file ?? this.#scriptName,
+    getPath: () => this.#fileBar?.place.file ?? this.#openedProject?.name,
+    getFormat: () => this.#fileBar?.format,
     showNotice: (text) => this.#showTransientNotice(text),
   });
-  /** The file of a call that was recorded in a test. */
-  #scriptName: string | undefined;
   /** Whether there is an edit that a reload would lose, because the URL doesn't contain it. */
   #isUrlOutdated = false;
   #debounceTimer: number | undefined;
@@ -66,6 +72,12 @@ export class Playground {
   #isNoticeTransient = false;
   #fileBar: FileBar | undefined;
 
+  constructor(project: Project | undefined) {
+    this.#project = project;
+    this.#storage = new TabStorage(project?.id);
+    this.#menu = new ScriptMenu(project, this.#storage, (input) => this.#switchTo(input));
+  }
+
   async start(): Promise<void> {
     // Use `newURL`: the event is asynchronous, and by the time it fires the page may have overwritten `location` with
     // its own link.
@@ -76,16 +88,17 @@ export class Playground {
       this.#engineClient.profile(this.#form.input),
     );
     window.addEventListener('beforeunload', (event) => {
-      if (this.#fileBar?.hasUnsavedEdits ?? this.#isUrlOutdated) event.preventDefault();
+      if (this.#fileBar?.hasUnsavedEdits ?? (this.#isUrlOutdated || this.#storage.hasFailed))
+        event.preventDefault();
     });
     const save = (): void => void (this.#fileBar?.save() ?? this.#shareBar.downloadScript());
     registerShortcuts({ 'Control+s': save, 'Meta+s': save });
     const kept = document.documentElement.dataset.link;
     elementById('download', HTMLButtonElement).hidden = kept !== undefined;
     const link = location.hash || kept;
-    if (location.search === '?project') await this.#openProject();
+    if (this.#project !== undefined) await this.#openProject(this.#project);
     else if (link !== undefined) await this.openLink(link);
-    else this.#openInput(this.#menu.selectScript(EXAMPLES[0]?.id));
+    else this.#openFirstScript();
   }
 
   run(): void {
@@ -96,68 +109,87 @@ export class Playground {
     this.#engineClient.run(this.#form.input);
   }
 
-  #openInput(input: Partial<Input>): void {
-    this.#form.open(input);
+  #openInput(input: Partial<Input>, id = this.#menu.id, listEdits?: OpenedScript['listEdits']): void {
+    this.#form.open(input, id, listEdits);
+    this.#form.showBreakpoints();
+    this.#shareBar.showChoiceFor(this.#form.input);
     this.#clientPanel.clear();
+    // The breakpoints move with their lines when a file changes on disk.
+    if (`${input.breakpoints}` !== `${this.#form.input.breakpoints}`) this.#keepInput();
     this.run();
+  }
+
+  /** The project, if the selected script is the one that `tidelock play` has opened, or a draft of it. */
+  get #openedProject(): Project | undefined {
+    return this.#menu.originId === PROJECT_ID ? this.#project : undefined;
   }
 
   /** Opens a script from the menu. It pushes a browser history entry, so that Back returns to the previous script. */
   #switchTo(input: Partial<Input>): void {
     history.pushState(null, '', location.href);
-    this.#showNotice('');
+    this.#showNotice(describeOmittedData(input) ?? this.#openedProject?.caller ?? '');
     this.#openInput(input);
   }
 
   /** Opens the link in a URL fragment. Falls back to the first example or the open file if the link is broken. */
   async openLink(hash: string): Promise<void> {
-    const { state, problem = '' } = await decodeLink(hash, this.#form.servers);
-    this.#showNotice(problem);
-    if (state !== undefined) {
-      this.#form.selectServer(state.server);
-      this.#linkedStep = state.step;
-      this.#linkedCommands = state.typed;
-    }
-    if (this.#fileBar !== undefined) return this.#fileBar.open(state);
-    if (state === undefined) return this.#openInput(this.#menu.selectScript(EXAMPLES[0]?.id));
-    this.#form.open(state);
-    this.#menu.selectMatching(this.#form.input, state.example);
-    this.#clientPanel.clear();
-    this.run();
+    const { state, problem } = await decodeLink(hash, this.#form.servers);
+    this.#showNotice(problem ?? '');
+    if (state === undefined) return this.#fileBar?.openFile() ?? this.#openFirstScript();
+    this.#form.selectServer(state.server);
+    this.#linkedStep = state.step;
+    this.#linkedCommands = state.typed;
+    if (this.#fileBar !== undefined) return this.#fileBar.openLink(state);
+    const isOwnUrl = state.project !== undefined && state.project === this.#project?.id;
+    const { step, example, typed, file, tab, project, ...linked } = state;
+    const input = isOwnUrl ? linked : { ...linked, ignoresProjectData: true };
+    this.#menu.selectMatching(input, example);
+    this.#showNotice(problem ?? this.#openedProject?.caller ?? '');
+    this.#openInput(input);
   }
 
-  /** Opens the project that `tidelock play` serves: Lua files, a dataset, or a script call recorded in a test. */
-  async #openProject(): Promise<void> {
-    const {
-      files,
-      dataset,
-      input = {},
-      name,
-      caller,
-      line,
-    } = (await (await fetch('project')).json()) as Project;
-    if (dataset !== undefined) {
-      this.#engineClient.loadDataset(dataset);
-      // A recorded call has test data, but `--data` may be a copy of production.
-      this.#shareBar.offerDataset(dataset, caller !== undefined);
-    }
-    if (FileBar.isNeeded(files)) {
-      this.#fileBar = new FileBar(files, input, (shown) => this.#openInput(shown));
-      return location.hash === '' ? this.#fileBar.open() : this.openLink(location.hash);
-    }
-    const { state } = await decodeLink(location.hash, this.#form.servers);
-    this.#linkedStep = state?.step;
-    this.#scriptName = name;
-    this.#form.selectServer((state ?? input).server);
-    this.#openInput(state ?? input);
-    this.#showNotice(caller ?? '');
+  #openFirstScript(): void {
+    this.#form.selectServer(this.#project?.input?.server);
+    this.#openInput(this.#menu.selectScript(this.#project === undefined ? EXAMPLES[0]?.id : PROJECT_ID));
+  }
+
+  async #openProject(project: Project): Promise<void> {
+    const { files, dataset, caller = '', line } = project;
+    const { FileBar, listEdits, receiveEdits } = await import('./file/files.ts');
+    const { openFile, ...received } = (await receiveEdits(location.hash)) ?? {};
+    if (this.#storage.state.files.length === 0) this.#storage.update(received);
+    if (dataset !== undefined) this.#engineClient.loadDataset(dataset);
+    this.#shareBar.offerDataset(project, this.#storage);
+    // Unsaved edits are shown even if their file has been deleted.
+    if (files.length > 0 || this.#storage.state.files.length > 0)
+      this.#fileBar = new FileBar(project, this.#storage, {
+        showInput: (input, name) => this.#openInput(input, name, listEdits),
+        showNotice: (text) => this.#showTransientNotice(text),
+      });
+    if (location.hash !== '' && openFile === undefined) return this.openLink(location.hash);
+    if (this.#fileBar !== undefined) return this.#fileBar.openFile(openFile);
+    this.#openFirstScript();
+    this.#showNotice(caller);
     if (line !== undefined) this.#form.selectLine(line);
-    this.#menu.saveDraft(this.#form.input, name);
+  }
+
+  /** Stores the form's input with its file or draft. */
+  #keepInput(): void {
+    this.#fileBar?.edit(this.#form.input);
+    if (this.#fileBar !== undefined) return;
+    this.#menu.saveDraft(this.#form.input);
+    this.#form.rename(this.#menu.id);
+  }
+
+  #onBreakpointsChanged(addedLine: number | undefined): void {
+    this.#keepInput();
+    this.#form.showBreakpoints();
+    if (addedLine !== undefined) this.#engineClient.seekLine(addedLine);
+    void this.#saveToUrl();
   }
 
   #onEdit(): void {
-    if (this.#fileBar === undefined) this.#menu.saveDraft(this.#form.input);
-    else this.#fileBar.edit(this.#form.input);
+    this.#keepInput();
     this.#isUrlOutdated = true;
     // A link that is still being compressed lacks this edit.
     this.#latestLinkRequestId++;
@@ -170,6 +202,8 @@ export class Playground {
     switch (message.kind) {
       case 'ready':
       case 'answer':
+      case 'halted':
+      case 'console-idle':
         break;
       case 'heard':
         this.#clientPanel.showOutput(message.client, message.text, message.isWaiting);
@@ -181,7 +215,7 @@ export class Playground {
         this.#clientPanel.showResetNotice();
         break;
       case 'begun':
-        this.#timeline.isRunning = true;
+        this.#timeline.showBusy('run', true);
         break;
       case 'ran':
         this.#showRun(message.run);
@@ -217,7 +251,7 @@ export class Playground {
     this.#lastRun = run;
     this.#form.showLineTimes([]);
     showCost(undefined);
-    this.#timeline.isRunning = false;
+    this.#timeline.showBusy('run', false);
     this.#timeline.show(run);
     this.#form.showFunctionField(run.isLibrary);
     elementById('data-errors', HTMLElement).textContent = run.setupErrors.join('\n');
@@ -227,7 +261,9 @@ export class Playground {
 
   #showStep(run: Run, stepState: StepState): void {
     const { line, step } = stepState;
-    this.#shownStep = line === undefined ? undefined : step;
+    // Without a step, a link opens at the first breakpoint, or else at the end.
+    this.#shownStep = line === undefined && this.#form.input.breakpoints === undefined ? undefined : step;
+    this.#form.showBreakpoints(stepState.missedLines);
     this.#timeline.showStep(stepState);
     this.#form.highlightLine(line);
     elementById('now-title', HTMLElement).textContent =
@@ -275,7 +311,7 @@ export class Playground {
 
   async #saveToUrl(): Promise<void> {
     const number = ++this.#latestLinkRequestId;
-    const state = { ...this.#linkState, ...this.#fileBar?.place };
+    const state = { ...this.#linkState, ...(this.#fileBar?.place ?? { project: this.#project?.id }) };
     const link = await encodeLink(state).catch(() => undefined);
     // Compression is asynchronous, so a newer link may already have been stored.
     if (number !== this.#latestLinkRequestId) return;

@@ -1,38 +1,69 @@
 /**
- * The menu of scripts, and the lesson above the editor. An edited script becomes a draft with its own menu entry, so
- * choosing an example never destroys the visitor's work. Drafts last until the page is reloaded.
+ * The menu of scripts, and the lesson above the editor. Editing an example or a recorded call creates a draft with its own
+ * entry, so choosing another entry never destroys the visitor's work. Drafts last as long as the tab.
  */
 import { EXAMPLES } from '../example/all.ts';
 import type { Example } from '../example/example.ts';
 import { type EditableFields, hasSameEditableFields, isBasedOn } from '../example/resemblance.ts';
-import type { Input } from '../protocol.ts';
+import type { Input, Project } from '../protocol.ts';
 import { element, elementById } from './element.ts';
+import type { TabStorage } from './tab-storage.ts';
 
-interface Draft {
+type EntryInput = Partial<Input> & EditableFields;
+
+interface Entry {
   readonly option: HTMLOptionElement;
-  /** The example that the draft started from, if any. */
-  readonly originExample: Example | undefined;
-  /** The script's file, if it has one. */
-  readonly name: string | undefined;
-  input: Input;
+  /** For a draft, the ID of the entry that it started from. */
+  readonly originId: string | undefined;
+  input: EntryInput;
 }
 
 const EMPTY_SCRIPT: EditableFields = { script: '', keys: '', args: '', data: '' };
+const EMPTY_ID = '';
+/** The ID of the script or the recorded call that `tidelock play` has opened. */
+export const PROJECT_ID = 'project';
 
 export class ScriptMenu {
   readonly #select = elementById('example', HTMLSelectElement);
-  readonly #draftGroup = element('optgroup', { label: 'Your scripts' });
-  readonly #drafts: Draft[] = [];
-  /** The draft in the editor; undefined while an example or the empty script is unchanged. */
-  #currentDraft: Draft | undefined;
-  #originExample: Example | undefined;
+  readonly #ownGroup = element('optgroup', { label: 'Your scripts' });
+  readonly #entries: Entry[] = [];
+  readonly #storage: TabStorage;
+  readonly #projectName: string;
+  #current: Entry;
   #lessonExample: Example | undefined;
 
   /** @param open is called with the entry that the visitor has chosen */
-  constructor(open: (input: Partial<Input>) => void) {
-    const examples = EXAMPLES.map(({ id, title }) => element('option', { value: id }, title));
-    this.#select.append(element('optgroup', { label: 'Examples: find the bug' }, ...examples));
+  constructor(project: Project | undefined, storage: TabStorage, open: (input: Partial<Input>) => void) {
+    this.#storage = storage;
+    this.#projectName = project?.name ?? 'Opened script';
+    // `--data` is for any script of yours, but a recorded call's data is only for that call.
+    const ignoresProjectData = project === undefined || project.caller !== undefined || undefined;
+    this.#current = this.#addEntry(this.#select, [EMPTY_ID, 'Empty script'], {
+      ...EMPTY_SCRIPT,
+      ignoresProjectData,
+    });
+    const examples = element('optgroup', { label: 'Examples: find the bug' });
+    this.#select.append(examples);
+    for (const example of EXAMPLES)
+      this.#addEntry(examples, [example.id, example.title], { ...example, ignoresProjectData: true });
+    if (project?.input?.script !== undefined)
+      this.#addEntry(this.#ownGroup, [PROJECT_ID, this.#projectName], {
+        ...EMPTY_SCRIPT,
+        ...project.input,
+        script: project.input.script.replace(/\r\n?/g, '\n'),
+      });
+    for (const { originId, input } of storage.state.drafts) this.#addDraft(originId, input);
     this.#select.addEventListener('change', () => open(this.selectScript(this.#select.value)));
+  }
+
+  /** The ID of the selected entry. */
+  get id(): string {
+    return this.#current.option.value;
+  }
+
+  /** The ID of the selected entry, or of the one that the selected draft started from. */
+  get originId(): string {
+    return this.#current.originId ?? this.id;
   }
 
   /** The id of the example whose lesson is shown. */
@@ -40,50 +71,66 @@ export class ScriptMenu {
     return this.#lessonExample?.id;
   }
 
-  /** Selects an example or a draft, and returns its input. An unknown id selects the empty script. */
+  /** Selects an entry, and returns its input. An unknown ID selects the empty script. */
   selectScript(id: string | undefined): Partial<Input> {
-    this.#currentDraft = this.#drafts.find(({ option }) => option.value === id);
-    this.#originExample = this.#currentDraft?.originExample ?? EXAMPLES.find((each) => each.id === id);
-    const input = this.#currentDraft?.input ?? this.#originExample ?? EMPTY_SCRIPT;
-    this.#updateMenuAndLesson(input.script);
-    return input;
+    this.#current = this.#entries.find(({ option }) => option.value === id) ?? this.#entries[0]!;
+    this.#showSelection();
+    return this.#current.input;
   }
 
-  /** Selects the menu entry that matches the input from a shared link. Adds a draft if no entry matches. */
-  selectMatching(input: Input, exampleId: string | undefined): void {
-    const known = this.#drafts.find((draft) => hasSameEditableFields(draft.input, input));
-    this.selectScript(known?.option.value ?? exampleId);
+  /** Selects the entry that matches the input from a link. Adds a draft if no entry matches. */
+  selectMatching(input: Input, exampleId = EMPTY_ID): void {
+    this.#current =
+      this.#entries.find((entry) => isSameCall(entry.input, input)) ?? this.#addDraft(exampleId, input);
     this.saveDraft(input);
   }
 
-  /** Saves the visitor's input in the current draft. The first edit creates the draft, which gets the `name`. */
-  saveDraft(input: Input, name?: string): void {
-    if (this.#currentDraft !== undefined) this.#currentDraft.input = input;
-    else if (!hasSameEditableFields(input, this.#originExample ?? EMPTY_SCRIPT))
-      this.#currentDraft = this.#addDraft(input, name);
-    this.#updateMenuAndLesson(input.script);
+  /** Saves the visitor's input in the selected entry. The first edit creates a draft. */
+  saveDraft(input: Input): void {
+    if (this.#current.originId === undefined && !hasSameEditableFields(input, this.#current.input))
+      this.#current = this.#addDraft(this.id, input);
+    this.#current.input = input;
+    this.#showSelection();
+    const drafts = this.#entries.flatMap(({ originId, input }) =>
+      originId === undefined ? [] : { originId, input: input as Input },
+    );
+    this.#storage.update({ drafts });
   }
 
-  #addDraft(input: Input, name: string | undefined): Draft {
-    const option = element('option', { value: `draft-${this.#drafts.length + 1}` });
-    const draft = { option, originExample: this.#originExample, name, input };
-    this.#drafts.push(draft);
-    this.#draftGroup.append(option);
-    this.#select.prepend(this.#draftGroup);
+  #addEntry(
+    group: HTMLElement,
+    [value, title]: readonly [string, string],
+    input: EntryInput,
+    originId?: string,
+  ): Entry {
+    const entry = { option: element('option', { value }, title), originId, input };
+    this.#entries.push(entry);
+    group.append(entry.option);
+    if (group === this.#ownGroup) this.#select.prepend(group);
+    return entry;
+  }
+
+  #addDraft(originId: string, input: Input): Entry {
+    const draft = this.#addEntry(this.#ownGroup, [`draft-${this.#entries.length}`, ''], input, originId);
+    this.#nameDraft(draft);
     return draft;
   }
 
-  #updateMenuAndLesson(script: string): void {
-    const lesson =
-      this.#originExample !== undefined && isBasedOn(script, this.#originExample)
-        ? this.#originExample
-        : undefined;
-    if (this.#currentDraft !== undefined) {
-      const number = this.#drafts.indexOf(this.#currentDraft) + 1;
-      const name = this.#currentDraft.name ?? (number === 1 ? 'Your script' : `Your script ${number}`);
-      this.#currentDraft.option.textContent = lesson === undefined ? name : `${name} (${lesson.title})`;
-    }
-    this.#select.value = this.#currentDraft?.option.value ?? this.#originExample?.id ?? '';
+  #nameDraft(draft: Entry): void {
+    const isOfProject = ({ originId }: Entry): boolean => originId === PROJECT_ID;
+    const alike = this.#entries.filter(
+      (each) => each.originId !== undefined && isOfProject(each) === isOfProject(draft),
+    );
+    const number = alike.indexOf(draft) + 1;
+    const name = `${isOfProject(draft) ? `${this.#projectName}, edited` : 'Your script'}${number > 1 ? ` ${number}` : ''}`;
+    const lesson = findLesson(draft);
+    draft.option.textContent = lesson === undefined ? name : `${name} (${lesson.title})`;
+  }
+
+  #showSelection(): void {
+    if (this.#current.originId !== undefined) this.#nameDraft(this.#current);
+    this.#select.value = this.id;
+    const lesson = findLesson(this.#current);
     if (lesson === this.#lessonExample) return;
     this.#lessonExample = lesson;
     elementById('lesson', HTMLElement).hidden = lesson === undefined;
@@ -91,4 +138,15 @@ export class ScriptMenu {
     elementById('mistake', HTMLElement).textContent = lesson?.mistake ?? '';
     elementById('answer', HTMLDetailsElement).open = false;
   }
+}
+
+function findLesson({ option, originId = option.value, input }: Entry): Example | undefined {
+  return EXAMPLES.find((example) => example.id === originId && isBasedOn(input.script, example));
+}
+
+/** Whether two inputs have the same text, and also the same data and caller, which the visitor can't edit. */
+function isSameCall(one: EntryInput, other: EntryInput): boolean {
+  const hidden = ({ context, dataset, ignoresProjectData, omittedKeyCount }: EntryInput): string =>
+    JSON.stringify([context, dataset, ignoresProjectData, omittedKeyCount]);
+  return hasSameEditableFields(one, other) && hidden(one) === hidden(other);
 }

@@ -1,16 +1,26 @@
 /** The buttons that take a script out of the page: Share, and the downloads of the script and of the page. */
-import type { Dataset } from '../protocol.ts';
+import { encodeText, type FileFormat } from '../encode-text.ts';
+import type { Dataset, Input, Project } from '../protocol.ts';
 import { element, elementById } from './element.ts';
 import { encodeLink, type LinkState } from './link.ts';
 import { buildOfflinePage } from './saved-page.ts';
+import type { TabStorage } from './tab-storage.ts';
 
 /** A shared command must fit into one argument of a Linux process, which holds 128 KiB. */
 const MAX_SHARED_LINK_LENGTH = 100_000;
+
+/**
+ * Remembers for a year that the user has unticked the checkbox. Unlike the browser's storage, a cookie also applies on
+ * other ports, and `tidelock play` picks a new one at each start.
+ */
+const OPT_OUT_COOKIE = 'tidelock-share-data=no';
+const OPT_OUT_SECONDS = 365 * 86_400;
 
 export interface ShareBarCallbacks {
   getState(): LinkState;
   /** Returns the path of the script's file, if it has one. */
   getPath(): string | undefined;
+  getFormat(): FileFormat | undefined;
   showNotice(text: string): void;
 }
 
@@ -31,28 +41,50 @@ export class ShareBar {
   }
 
   /** Lets the user choose whether links and downloads contain the project's data. */
-  offerDataset(dataset: Dataset, isIncluded: boolean): void {
-    if (dataset.keys.length === 0) return;
+  offerDataset({ dataset, caller }: Project, storage: TabStorage): void {
+    if (dataset === undefined || dataset.keys.length === 0) return;
     this.#projectDataset = dataset;
-    this.#includeData.checked = isIncluded;
+    // A recorded call has test data, but `--data` may be a copy of production.
+    const isIncludedByDefault = caller !== undefined && !document.cookie.includes(OPT_OUT_COOKIE);
+    this.#includeData.checked = storage.state.sharesData ?? isIncludedByDefault;
+    this.#includeData.addEventListener('change', () => {
+      const sharesData = this.#includeData.checked;
+      storage.update({ sharesData });
+      // biome-ignore lint/suspicious/noDocumentCookie: a reload must not overtake the write, and cookieStore is asynchronous
+      document.cookie = `${OPT_OUT_COOKIE}; path=/; samesite=strict; max-age=${sharesData ? 0 : OPT_OUT_SECONDS}`;
+    });
     elementById('data-size', HTMLElement).textContent = countKeys(dataset.keys.length);
-    elementById('with-data', HTMLElement).hidden = false;
+  }
+
+  /** Shows the checkbox if this input runs on the project's data. */
+  showChoiceFor(input: Input): void {
+    elementById('with-data', HTMLElement).hidden = this.#projectDatasetFor(input) === undefined;
+  }
+
+  #projectDatasetFor({ dataset, ignoresProjectData }: Input): Dataset | undefined {
+    return dataset !== undefined || ignoresProjectData ? undefined : this.#projectDataset;
   }
 
   downloadScript(): void {
     const [, name = 'script'] = /(?<![^/])([^/]+)\.lua$/i.exec(this.#callbacks.getPath() ?? '') ?? [];
-    download(`${name}.lua`, new Blob([this.#callbacks.getState().script], { type: 'text/x-lua' }));
+    const content = encodeText(this.#callbacks.getState().script, this.#callbacks.getFormat());
+    download(`${name}.lua`, new Blob([content], { type: 'text/x-lua' }));
   }
 
   /** Returns the link for other people, and a phrase that says what it contains. */
   async #createLink(): Promise<{ readonly link: string; readonly contents: string }> {
-    const state = this.#callbacks.getState();
-    const dataset = state.dataset ?? this.#projectDataset;
-    const contents = 'this script, with its arguments and setup commands';
+    const shown = this.#callbacks.getState();
+    const state = { ...shown, ignoresProjectData: undefined };
+    const dataset = state.dataset ?? this.#projectDatasetFor(shown);
+    const rules = state.context?.user === undefined ? '' : `, the ACL rules of ${state.context.user.name}`;
+    const contents = `this script, with its arguments${rules} and setup commands`;
     if (dataset === undefined) return { link: await encodeLink(state), contents };
     const data = `the ${countKeys(dataset.keys.length)} that it starts with`;
     if (state.dataset !== undefined || this.#includeData.checked)
-      return { link: await encodeLink({ ...state, dataset }), contents: `${contents}, and ${data}` };
+      return {
+        link: await encodeLink({ ...state, dataset, omittedKeyCount: undefined }),
+        contents: `${contents}, and ${data}`,
+      };
     const link = await encodeLink({ ...state, omittedKeyCount: dataset.keys.length });
     return { link, contents: `${contents}, but without ${data}` };
   }

@@ -2,6 +2,7 @@
 
 /** Names a letter in lower case, also with Caps Lock. A letter of another alphabet is named by its position. */
 function nameKey({ key, code, altKey, shiftKey }: KeyboardEvent): string {
+  if (shiftKey && /^F\d/.test(key)) return `Shift+${key}`;
   if (altKey || shiftKey || !/^\p{L}$/u.test(key)) return key;
   return (/[a-z]/i.test(key) ? key : code.replace('Key', '')).toLowerCase();
 }

@@ -9,6 +9,7 @@ export interface TimelineActions {
   run(): void;
   stop(): void;
   goToStep(step: number): void;
+  continueTo(direction: 'forward' | 'back'): void;
 }
 
 /**
@@ -24,8 +25,12 @@ export class Timeline {
   readonly #runButton = elementById('run', HTMLButtonElement);
   readonly #backButton = elementById('back', HTMLButtonElement);
   readonly #forwardButton = elementById('forward', HTMLButtonElement);
+  readonly #previousButton = elementById('previous', HTMLButtonElement);
+  readonly #nextButton = elementById('next', HTMLButtonElement);
   #stepCount = 1;
-  #isRunning = false;
+  #positionText = '';
+  /** The script's run and the console can each keep the worker busy. */
+  readonly #busyParts = new Set<'run' | 'console'>();
 
   constructor(actions: TimelineActions) {
     this.#actions = actions;
@@ -36,7 +41,17 @@ export class Timeline {
     this.#runButton.addEventListener('click', runOrStop);
     this.#backButton.addEventListener('click', back);
     this.#forwardButton.addEventListener('click', forward);
-    registerShortcuts({ F9: back, F10: forward, 'Control+Enter': runOrStop, 'Meta+Enter': runOrStop });
+    const [previous, next] = [() => actions.continueTo('back'), () => actions.continueTo('forward')];
+    this.#previousButton.addEventListener('click', previous);
+    this.#nextButton.addEventListener('click', next);
+    registerShortcuts({
+      F8: next,
+      'Shift+F8': previous,
+      F9: back,
+      F10: forward,
+      'Control+Enter': runOrStop,
+      'Meta+Enter': runOrStop,
+    });
   }
 
   goToStep(step: number): void {
@@ -45,21 +60,32 @@ export class Timeline {
     this.#actions.goToStep(step);
   }
 
+  get #isRunning(): boolean {
+    return this.#busyParts.size > 0;
+  }
+
   /** Switches the button between Run and Stop. */
-  set isRunning(isRunning: boolean) {
-    this.#isRunning = isRunning;
-    this.#runButton.textContent = isRunning ? 'Stop' : 'Run';
-    this.#runButton.classList.toggle('stop', isRunning);
-    if (isRunning) this.#positionLabel.textContent = 'running…';
+  showBusy(part: 'run' | 'console', isBusy: boolean): void {
+    if (isBusy) this.#busyParts.add(part);
+    else this.#busyParts.delete(part);
+    this.#runButton.textContent = this.#isRunning ? 'Stop' : 'Run';
+    this.#runButton.classList.toggle('stop', this.#isRunning);
+    this.#positionLabel.textContent = this.#isRunning ? 'running…' : this.#positionText;
   }
 
   /** Shows that the run was lost, so that there is nothing to step through. */
   showTerminated(): void {
-    this.isRunning = false;
     this.#stepCount = 0;
-    this.#positionLabel.textContent = 'terminated';
-    this.#backButton.disabled = this.#forwardButton.disabled = true;
+    this.#positionText = 'terminated';
+    this.#busyParts.clear();
+    this.showBusy('run', false);
+    this.#enableButtons(0);
     elementById('marks', HTMLElement).replaceChildren();
+  }
+
+  #enableButtons(step: number): void {
+    this.#backButton.disabled = this.#previousButton.disabled = step <= 1;
+    this.#forwardButton.disabled = this.#nextButton.disabled = step >= this.#stepCount;
   }
 
   show(run: Run): void {
@@ -70,13 +96,12 @@ export class Timeline {
 
   showStep({ step, line, functionName }: StepState): void {
     this.#slider.value = `${step}`;
-    this.#backButton.disabled = step <= 1;
-    this.#forwardButton.disabled = step >= this.#stepCount;
+    this.#enableButtons(step);
     const within = functionName === undefined ? '' : ` in ${functionName}`;
     const where = line === undefined ? 'finished' : `line ${line}${within}`;
     const text = `${where} · step ${step.toLocaleString('en')} of ${this.#stepCount.toLocaleString('en')}`;
-    this.#positionLabel.textContent = this.#stepCount === 0 ? 'not run' : text;
-    this.#slider.setAttribute('aria-valuetext', this.#positionLabel.textContent);
+    this.#positionLabel.textContent = this.#positionText = this.#stepCount === 0 ? 'not run' : text;
+    this.#slider.setAttribute('aria-valuetext', this.#positionText);
   }
 }
 

@@ -2,17 +2,18 @@
  * The console's clients. They share one engine, which starts as a copy of the data in the Data panel, and from then on
  * the panel shows this engine. Clients can block and subscribe as on a real server, so the clock follows real time.
  */
-import { type ByteString, fromText, toText } from '../../../base/bytes.ts';
+import { fromText, toText } from '../../../base/bytes.ts';
 import { realSetTimeout } from '../../../base/event-loop.ts';
-import { type Reply, ReplySequence } from '../../../base/reply.ts';
+import { ErrorReply, type Reply, ReplySequence } from '../../../base/reply.ts';
 import { splitArguments } from '../../../base/split-arguments.ts';
 import { RealWorld } from '../../../base/world.ts';
 import { type Session, SILENT_PEER } from '../../../embedded/core/client/session.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
-import { formatReply, toResp2Reply } from '../../../embedded/wire/format-reply.ts';
+import { formatReceivedReply } from '../../../embedded/wire/format-reply.ts';
+import { openCallerSession } from '../../debugger/apply-context.ts';
 import type { Input, KeyList } from '../protocol.ts';
 import { formatHelp } from './help.ts';
-import { buildRequests } from './request.ts';
+import { sendScript } from './request.ts';
 import type { ConsoleData } from './workbench.ts';
 
 export interface ConsoleListener {
@@ -32,6 +33,7 @@ export class ConsoleClients {
   readonly #data: ConsoleData;
   readonly #listener: ConsoleListener;
   readonly #sessions = new Map<number, Session>();
+  readonly #idleCallbacks: (() => void)[] = [];
   readonly #clock = new RealWorld();
   #lastTickAtMs = this.#clock.monotonicMs();
   #refreshedAtMs = this.#lastTickAtMs;
@@ -52,28 +54,33 @@ export class ConsoleClients {
 
   /** Splits a line into arguments as redis-cli does, and runs the command. */
   runLine(client: number, line: string): void {
+    const { core } = this.#engine;
     const args = splitArguments(fromText(line));
     if (args === undefined) this.#onReply(client, 'Invalid argument(s)', false);
     else if (args[0]?.toLowerCase() === 'help')
       this.#onReply(client, formatHelp(args.slice(1).map(toText)), false);
-    else if (args.length > 0) this.#send(client, args);
+    else if (args.length > 0)
+      this.#send(client, (session) => core.executor.execute(session, core.commands.find(args[0]!), args));
   }
 
   /** Runs the editor's script from this client, with EVAL or FCALL. */
   runScript(client: number, input: Input): void {
-    for (const request of buildRequests(input)) this.#send(client, request);
+    this.#send(client, (session) => sendScript(this.#engine.core, session, input));
   }
 
-  #send(client: number, argv: readonly ByteString[]): void {
-    const { core } = this.#engine;
+  #send(client: number, execute: (session: Session) => Reply | undefined): void {
     this.#advanceClock();
-    const session = this.#sessionOf(client);
     try {
-      const reply = core.executor.execute(session, core.commands.find(argv[0]!), argv);
-      this.#onReply(client, reply === undefined ? '' : formatCliReply(reply), reply === undefined);
+      const session = this.#sessionOf(client);
+      const reply = execute(session);
+      this.#onReply(client, reply === undefined ? '' : formatCliReply(reply, session), reply === undefined);
     } catch (error) {
       // A command throws if it needs something that browsers lack, such as a socket.
-      this.#onReply(client, `(error) ${(error as Error).message}`, false);
+      this.#onReply(
+        client,
+        `(error) ${error instanceof ErrorReply ? error.text : (error as Error).message}`,
+        false,
+      );
     }
     this.#refresh();
   }
@@ -84,37 +91,57 @@ export class ConsoleClients {
 
   #refresh(): void {
     this.#refreshedAtMs = this.#lastTickAtMs;
-    if (!this.#isDataPanelStale) return;
+    if (!this.#isDataPanelStale || this.#engine.core.executor.busyScripts.isActive) return;
     const data = this.#data.listKeys();
     this.#isDataPanelStale = data.keys.some(({ ttlMs }) => ttlMs !== undefined);
     this.#listener.onDataChanged(data);
   }
 
+  /** Calls back as soon as no client's script is running. */
+  whenIdle(callback: () => void): void {
+    this.#idleCallbacks.push(callback);
+    this.#engine.core.executor.busyScripts.runWhenIdle(() => this.#reportIdle());
+  }
+
+  #reportIdle(): void {
+    for (const callback of this.#idleCallbacks.splice(0)) callback();
+  }
+
+  /** Ends a client's script with an error. Unlike SCRIPT KILL, this also works after the script has written. */
+  stopScript(): void {
+    this.#engine.core.executor.busyScripts.script?.stop('You stopped the script.');
+  }
+
   close(): void {
     this.#isOpen = false;
+    this.#reportIdle();
     void this.#engine.close();
   }
 
   #sessionOf(client: number): Session {
     const known = this.#sessions.get(client);
     if (known !== undefined) return known;
-    const tell = (reply: Reply): void => this.#onReply(client, formatCliReply(reply), false);
-    const session = this.#engine.core.clients.open({
-      ...SILENT_PEER,
-      push: tell,
-      answer: tell,
-      close: () => {
-        this.#sessions.delete(client);
-        this.#onReply(client, 'The server has closed the connection.', false);
+    const tell = (reply: Reply): void => this.#onReply(client, formatCliReply(reply, session), false);
+    const session: Session = openCallerSession(
+      this.#engine.core,
+      {
+        ...SILENT_PEER,
+        push: tell,
+        answer: tell,
+        close: () => {
+          this.#sessions.delete(client);
+          this.#onReply(client, 'The server has closed the connection.', false);
+        },
+        describe: () => ({
+          addr: `client:${client}`,
+          laddr: 'page',
+          fd: client,
+          inputBytes: 0,
+          outputBytes: 0,
+        }),
       },
-      describe: () => ({
-        addr: `client:${client}`,
-        laddr: 'page',
-        fd: client,
-        inputBytes: 0,
-        outputBytes: 0,
-      }),
-    });
+      this.#data.context,
+    );
     this.#sessions.set(client, session);
     return session;
   }
@@ -135,7 +162,7 @@ export class ConsoleClients {
 }
 
 /** Formats a reply as redis-cli does. One command can have several replies, such as SUBSCRIBE with two channels. */
-function formatCliReply(reply: Reply): string {
-  if (reply instanceof ReplySequence) return reply.replies.map(formatCliReply).join('\n');
-  return formatReply(toResp2Reply(reply), { raw: false }).trimEnd();
+function formatCliReply(reply: Reply, { resp }: Session): string {
+  const replies = reply instanceof ReplySequence ? reply.replies : [reply];
+  return replies.map((each) => formatReceivedReply(each, resp)).join('\n');
 }

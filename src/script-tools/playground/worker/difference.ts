@@ -17,7 +17,7 @@ export function compareKey(
   name: string,
   before: KeySnapshot | undefined,
   now: KeySnapshot | undefined,
-): Key | undefined {
+): Omit<Key, 'db'> | undefined {
   const shown = now ?? before;
   if (shown === undefined) return undefined;
   const { type, size, ttlMs, unreadRowCount = Math.max(0, size - shown.rows.length) } = shown;

@@ -1,6 +1,14 @@
 /** The web worker's entry point, which handles the page's messages. A new run cancels the previous one. */
 import { realSetImmediate } from '../../../base/event-loop.ts';
-import type { Completions, FromWorker, HelpRequest, HoverInfo, Input, ToWorker } from '../protocol.ts';
+import type {
+  Completions,
+  FromWorker,
+  HelpRequest,
+  HoverInfo,
+  Input,
+  StepState,
+  ToWorker,
+} from '../protocol.ts';
 import { ConsoleClients } from './client.ts';
 import { EditorAssistant } from './editor-assistant.ts';
 import { ScriptWorkbench } from './workbench.ts';
@@ -34,24 +42,19 @@ class PageWorker {
     run: ({ id, input }) => void this.#run(id, input),
     check: ({ id, input: { script, server } }) =>
       this.#send({ kind: 'checked', id, findings: this.#assistant.diagnosticsIn(script, server) }),
-    go: ({ id, step }) => {
-      if (id !== this.#currentRunId || this.#isRunning) return;
-      this.#closeConsole();
-      this.#send({ kind: 'step-state', id, stepState: this.#workbench.goTo(step) });
-    },
+    go: ({ id, step }) => this.#move(id, () => this.#workbench.goTo(step)),
+    seek: ({ id, line }) => this.#move(id, () => this.#workbench.seekLines([line])),
+    continue: ({ id, lines, direction }) =>
+      this.#move(id, () => this.#workbench.continueTo(lines, direction)),
     time: ({ id, input }) => this.#send({ kind: 'timed', id, timing: this.#workbench.profile(input) }),
-    seek: ({ id, line }) => {
-      if (id !== this.#currentRunId || this.#isRunning) return;
-      this.#closeConsole();
-      this.#send({ kind: 'step-state', id, stepState: this.#workbench.seekLine(line) });
-    },
     stop: () => {
       this.#isStopped = true;
+      this.#consoleClients?.stopScript();
     },
     ask: ({ queryId, question }) =>
       this.#send({ kind: 'answer', queryId, answer: this.#answerHelpRequest(question) }),
-    type: ({ client, line }) => this.#openConsole().runLine(client, line),
-    eval: ({ client, input }) => this.#openConsole().runScript(client, input),
+    type: ({ client, line, input }) => this.#useConsole(input, (clients) => clients.runLine(client, line)),
+    eval: ({ client, input }) => this.#useConsole(input, (clients) => clients.runScript(client, input)),
   };
 
   handleMessage(message: ToWorker): void {
@@ -65,14 +68,29 @@ class PageWorker {
     this.#isRunning = true;
     this.#closeConsole();
     this.#send({ kind: 'begun', id });
-    const run = await this.#workbench.run(input, async () => {
-      await new Promise<void>((resolve) => realSetImmediate(resolve));
-      return this.#currentRunId === id && !this.#isStopped;
-    });
+    const run = await this.#workbench.run(
+      input,
+      async () => {
+        await new Promise<void>((resolve) => realSetImmediate(resolve));
+        return this.#currentRunId === id && !this.#isStopped;
+      },
+      () => this.#send({ kind: 'halted', id }),
+    );
     if (this.#currentRunId !== id) return;
     this.#isRunning = false;
     this.#closeConsole();
-    this.#send({ kind: 'ran', id, run, stepState: this.#workbench.goTo(run.stepCount) });
+    const { breakpoints = [] } = input;
+    const stopsAtEnd = breakpoints.length === 0 || run.reply === undefined;
+    const stepState = stopsAtEnd
+      ? this.#workbench.goTo(run.stepCount)
+      : this.#workbench.seekLines(breakpoints);
+    this.#send({ kind: 'ran', id, run, stepState });
+  }
+
+  #move(id: number, move: () => StepState): void {
+    if (id !== this.#currentRunId || this.#isRunning) return;
+    this.#closeConsole();
+    this.#send({ kind: 'step-state', id, stepState: move() });
   }
 
   #answerHelpRequest({ topic, script, offset }: HelpRequest): Completions | HoverInfo | undefined {
@@ -82,12 +100,13 @@ class PageWorker {
       : this.#assistant.hoverInfoAt(script, offset);
   }
 
-  #openConsole(): ConsoleClients {
-    this.#consoleClients ??= new ConsoleClients(this.#workbench.forkForConsole(), {
+  #useConsole(input: Input, send: (clients: ConsoleClients) => void): void {
+    this.#consoleClients ??= new ConsoleClients(this.#workbench.forkForConsole(input), {
       onOutput: (client, text, isWaiting) => this.#send({ kind: 'heard', client, text, isWaiting }),
       onDataChanged: (data) => this.#send({ kind: 'data', data }),
     });
-    return this.#consoleClients;
+    send(this.#consoleClients);
+    this.#consoleClients.whenIdle(() => this.#send({ kind: 'console-idle' }));
   }
 
   /**

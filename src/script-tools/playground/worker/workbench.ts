@@ -2,44 +2,41 @@
  * Runs a script to completion in the debugger, and can then go to any step of that run. The result depends only on the
  * input, so a shared link always shows the same thing.
  */
-import { type ByteString, fromText, toBuffer, toText } from '../../../base/bytes.ts';
-import { ErrorReply, type Reply } from '../../../base/reply.ts';
+import { type ByteString, fromText, toText } from '../../../base/bytes.ts';
+import { ErrorReply } from '../../../base/reply.ts';
 import { splitArguments } from '../../../base/split-arguments.ts';
-import type { CompatServer } from '../../../embedded/compat/compat.ts';
-import type { Effect } from '../../../embedded/core/command/effect.ts';
-import { keysWrittenBy } from '../../../embedded/core/command/written-key.ts';
-import { Engine } from '../../../embedded/engine/engine.ts';
+import type { Engine } from '../../../embedded/engine/engine.ts';
 import { isLibrary } from '../../../embedded/scripting/shebang.ts';
-import { formatReply, toResp2Reply } from '../../../embedded/wire/format-reply.ts';
+import { formatReceivedReply } from '../../../embedded/wire/format-reply.ts';
 import { applyEffects } from '../../debugger/apply-effects.ts';
-import { EngineDebugDataset } from '../../debugger/engine-debug-dataset.ts';
+import type { CallContext } from '../../debugger/call-context.ts';
+import type { Direction } from '../../debugger/navigator.ts';
 import { openDebugger } from '../../debugger/open-debugger.ts';
 import { ScriptDebugger } from '../../debugger/script-debugger.ts';
-import type { Command, Dataset, Input, Key, KeyList, ProfileResult, Run, StepState } from '../protocol.ts';
-import { compareKey, pickChangedFirst } from './difference.ts';
-import { type Extent, type KeySnapshot, type ReadOnlyCaller, readKey } from './key-reader.ts';
+import type { Command, Dataset, Input, KeyList, ProfileResult, Run, StepState } from '../protocol.ts';
+import { buildInitialData } from './initial-data.ts';
+import { KeyLister } from './key-lister.ts';
 import { profileInput } from './profiler.ts';
+import { runObserved } from './request.ts';
+import { truncateText } from './truncate.ts';
 
 /** Limits for how much of a run is sent to the page. */
 const MAX_COMMANDS = 1000;
-const MAX_KEYS = 100;
 const MAX_LOG_LINES = 200;
-const MAX_TEXT_LENGTH = 2000;
 /**
  * The size limit for the script's reply. It is much higher than the other limits, because the visitor can copy the full
  * reply.
  */
 const MAX_REPLY_LENGTH = 10_000_000;
 
-/** The data as the setup commands leave it, before the script runs. `snapshotsByKey` caches the keys that have been read. */
+/** The data as the setup commands leave it, before the script runs. */
 interface InitialData {
   /** The input that the data was built from, as a cache key. */
   readonly cacheKey: string;
   readonly engine: Engine;
-  readonly callReadOnly: ReadOnlyCaller;
-  readonly keyNames: readonly ByteString[];
+  readonly context: CallContext | undefined;
+  readonly lister: KeyLister;
   readonly setupErrors: readonly string[];
-  readonly snapshotsByKey: Map<`${Extent} ${string}`, KeySnapshot | undefined>;
 }
 
 /** A script that has been run, and its number of steps. The end of the script counts as a step. */
@@ -54,6 +51,8 @@ interface RecordedRun {
 export interface ConsoleData {
   /** An engine with a manual clock. */
   readonly engine: Engine;
+  /** The clients connect as the recorded caller did. */
+  readonly context: CallContext | undefined;
   /** Lists the engine's keys, compared with their state before the script. */
   listKeys(): KeyList;
 }
@@ -74,8 +73,9 @@ export class ScriptWorkbench {
    * Runs a script in short time slices, so that the worker can handle messages in between.
    *
    * @param shouldContinue called after each slice; if it resolves to false, the script is paused at its current line
+   * @param onHalted called once the script no longer runs
    */
-  async run(input: Input, shouldContinue: () => Promise<boolean>): Promise<Run> {
+  async run(input: Input, shouldContinue: () => Promise<boolean>, onHalted?: () => void): Promise<Run> {
     const data = this.#initialDataFor(input);
     const printed: string[] = [];
     const script = openInDebugger(input, data.engine, (text) => {
@@ -92,15 +92,19 @@ export class ScriptWorkbench {
           return undefined;
         })
       : undefined;
+    onHalted?.();
     const reply = failure ?? (isOpen ? script.reply : script);
     const stepCount = isOpen ? script.step + (reply === undefined ? 0 : 1) : 0;
     if (opened !== undefined) {
       opened.stepCount = stepCount;
       opened.isComplete = opened.script.reply !== undefined;
+      opened.script.navigator.lastStep = stepCount;
     }
     return {
       stepCount,
-      ...(reply !== undefined && { reply: formatTruncatedReply(reply) }),
+      ...(reply !== undefined && {
+        reply: truncateText(formatReceivedReply(reply, input.context?.resp ?? 2), MAX_REPLY_LENGTH),
+      }),
       isError: reply instanceof ErrorReply,
       isLibrary: isLibrary(fromText(input.script)),
       ...(stopMessage !== undefined && { stopMessage }),
@@ -113,15 +117,15 @@ export class ScriptWorkbench {
 
   /** Goes to a step of the run, and returns the variables and data at that step. */
   goTo(step: number): StepState {
+    const { lister } = this.#initialData as InitialData;
     if (this.#lastRun === undefined)
-      return { step: 0, variables: [], commandCount: 0, ...this.#listKeys(undefined) };
-    const { script, stepCount } = this.#lastRun;
-    const now = script.reply === undefined ? script.step : stepCount;
-    if (step !== now) script.goTo(step);
+      return { step: 0, variables: [], commandCount: 0, ...lister.listAtStep() };
+    const { script } = this.#lastRun;
+    if (step !== this.#currentStep) script.goTo(step);
     const { line } = script;
     const functionName = script.stackFrames[0]?.name;
     return {
-      step: line === undefined ? stepCount : script.step,
+      step: this.#currentStep,
       ...(line !== undefined && { line }),
       ...(functionName !== undefined && { functionName: toText(functionName as ByteString) }),
       variables: script
@@ -129,25 +133,47 @@ export class ScriptWorkbench {
         .filter(({ text }) => !text.startsWith('"function@'))
         .map(({ name, text }) => ({ name, text: truncateText(text) })),
       commandCount: script.commandCount,
-      ...this.#listKeys(script),
+      ...lister.listAtStep(script.data, script.effects),
     };
   }
 
-  /** Goes to the next execution of a line, wrapping around to the first. */
-  seekLine(line: number): StepState {
-    const { script, stepCount = 0, isComplete = false } = this.#lastRun ?? {};
-    const wanted = script?.nextCodeLine(line);
-    // Don't search in a script that didn't finish: it might loop forever without reaching the line.
-    if (script === undefined || wanted === undefined || !isComplete) return this.goTo(stepCount);
-    const { breakpoints } = script.navigator;
-    breakpoints.set(wanted, undefined);
-    script.move('on', 'forward');
-    if (script.reply !== undefined) {
-      script.goTo(1);
-      if (script.line !== wanted) script.move('on', 'forward');
-    }
-    breakpoints.clear();
-    return this.goTo(script.reply === undefined ? script.step : stepCount);
+  get #currentStep(): number {
+    const { script, stepCount = 0 } = this.#lastRun ?? {};
+    return script === undefined || script.reply !== undefined ? stepCount : script.step;
+  }
+
+  /** Goes to the next execution of any of these lines, wrapping around to the first. Stays where it is if none runs. */
+  seekLines(lines: readonly number[]): StepState {
+    const start = this.#currentStep;
+    const script = this.#setBreakpoints(lines);
+    if (script === undefined) return this.goTo(start);
+    const isThere = (): boolean => script.navigator.breakpoints.has(script.line ?? 0);
+    const advance = (): boolean => {
+      while (script.reply === undefined && script.step < script.navigator.lastStep) {
+        script.move('on', 'forward');
+        if (isThere()) return true;
+      }
+      return false;
+    };
+    if (advance()) return this.goTo(script.step);
+    script.goTo(1);
+    return isThere() || advance() ? this.goTo(script.step) : { ...this.goTo(start), missedLines: lines };
+  }
+
+  /** Goes to the next or previous breakpoint or `redis.breakpoint()`, or else to the end or the start of the run. */
+  continueTo(lines: readonly number[], direction: Direction): StepState {
+    const script = this.#setBreakpoints(lines);
+    if (script !== undefined && (direction === 'back' || script.step < script.navigator.lastStep))
+      script.move('on', direction);
+    return this.goTo(this.#currentStep);
+  }
+
+  /** A breakpoint on a line without code applies to the next line that has some. */
+  #setBreakpoints(lines: readonly number[]): ScriptDebugger | undefined {
+    const script = this.#lastRun?.script;
+    script?.navigator.breakpoints.clear();
+    for (const line of lines) script?.navigator.breakpoints.set(script.nextCodeLine(line) ?? -1, undefined);
+    return script;
   }
 
   /** Profiles the last run's script on the same data. Returns undefined if that run didn't finish. */
@@ -156,147 +182,34 @@ export class ScriptWorkbench {
     return profileInput(this.#initialData.engine, input);
   }
 
-  /** Copies the data at the current step, for the console. */
-  forkForConsole(): ConsoleData {
-    const data = this.#initialData as InitialData;
-    const engine = data.engine.fork();
+  /**
+   * Copies the data at the current step, for the console.
+   * @param input provides the data if nothing has run yet
+   */
+  forkForConsole(input?: Input): ConsoleData {
+    const { lister, context, engine: initial } = this.#initialData ?? this.#initialDataFor(input as Input);
+    const engine = initial.fork();
     const effects = this.#lastRun?.script.effects ?? [];
     engine.core.executor.runInternalWork(() => void applyEffects(engine.core, effects));
-    const written = collectWrittenKeys(effects, data);
-    engine.on('effect', (group) => {
-      for (const key of collectWrittenKeys(group, data)) written.add(key);
-    });
+    const written = lister.collectWrittenNames(effects);
+    engine.on('effect', (group) => void lister.collectWrittenNames(group, written));
     const startMs = engine.clock.nowMs();
-    return { engine, listKeys: () => listConsoleKeys(data, engine, written, engine.clock.nowMs() - startMs) };
+    return {
+      engine,
+      context,
+      listKeys: () => lister.listForConsole(engine, written, engine.clock.nowMs() - startMs),
+    };
   }
 
-  /** Lists the keys, including the changes that the script has made up to the current step. */
-  #listKeys(script: ScriptDebugger | undefined): KeyList {
-    const data = this.#initialData as InitialData;
-    const written = collectWrittenKeys(script?.effects ?? [], data);
-    const read: ReadOnlyCaller =
-      script === undefined
-        ? data.callReadOnly
-        : (...argv) => toResp2Reply(script.runReadOnlyCommand(argv.flat() as ByteString[]));
-    return listKeys(data, read, written, (name, extent) => {
-      const before = readInitialKey(data, name, extent);
-      return [before, extent === 'preview' ? before : readKey(read, name, extent)];
-    });
-  }
-
-  /** Returns the data for an input. It is rebuilt only if the setup commands, the server or the time have changed. */
-  #initialDataFor({ data, server, nowMs, dataset }: Input): InitialData {
-    const cacheKey = JSON.stringify([data, server, nowMs, dataset]);
+  /** Returns the data for an input. It is rebuilt only if something that it depends on has changed. */
+  #initialDataFor(input: Input): InitialData {
+    const { data, server, nowMs, dataset, context, ignoresProjectData } = input;
+    const cacheKey = JSON.stringify([data, server, nowMs, dataset, context, ignoresProjectData]);
     if (this.#initialData?.cacheKey === cacheKey) return this.#initialData;
     void this.#initialData?.engine.close();
-    const engine = new Engine({
-      clock: 'manual',
-      startMs: nowMs,
-      ...(server !== '' && { compat: server as CompatServer }),
-    });
-    // The page's clients have no loopback address, and its build leaves out the `config` option.
-    engine.core.config['enable-debug-command'] = 'yes';
-    const setupErrors = [
-      ...restoreDataset(engine, dataset ?? this.#dataset),
-      ...runSetupCommands(engine, data),
-    ];
-    const callReadOnly = createReader(engine);
-    const keyNames = callReadOnly('KEYS', '*') as readonly ByteString[];
-    this.#initialData = { cacheKey, engine, setupErrors, callReadOnly, keyNames, snapshotsByKey: new Map() };
+    const built = buildInitialData(input, dataset ?? (ignoresProjectData ? undefined : this.#dataset));
+    this.#initialData = { ...built, cacheKey, context, lister: new KeyLister(built.engine) };
     return this.#initialData;
-  }
-}
-
-/** Reads from a copy of the engine, so that the reads don't show up in its statistics or in MONITOR. */
-function createReader(engine: Engine): ReadOnlyCaller {
-  const { host } = new EngineDebugDataset(engine, { mode: { readonly: true } }, () => {});
-  return (...argv) => toResp2Reply(host.call(argv.flat() as ByteString[], 2));
-}
-
-/** Lists up to {@link MAX_KEYS} keys by name. If there are more, written keys take priority. */
-function listKeys(
-  data: InitialData,
-  read: ReadOnlyCaller,
-  written: ReadonlySet<ByteString>,
-  versionsOf: (
-    name: ByteString,
-    extent: Extent,
-  ) => readonly [before: KeySnapshot | undefined, now: KeySnapshot | undefined],
-): KeyList {
-  const initial = new Set(data.keyNames);
-  const names = [...new Set([...initial, ...(read('KEYS', '*') as readonly ByteString[])])].sort();
-  const chosen = pickChangedFirst(
-    names.map((name) => ({ name, change: written.has(name) || !initial.has(name) || undefined })),
-    MAX_KEYS,
-  );
-  const keys = chosen.flatMap(
-    ({ name, change }): Key | [] =>
-      compareKey(truncateText(toText(name)), ...versionsOf(name, change ? 'whole' : 'preview')) ?? [],
-  );
-  return { keys, hiddenKeyCount: names.length - chosen.length };
-}
-
-/**
- * Lists the console's keys. TTLs are rounded up to whole seconds, and a key isn't marked as changed just because its
- * TTL has counted down.
- */
-function listConsoleKeys(
-  data: InitialData,
-  engine: Engine,
-  written: ReadonlySet<ByteString>,
-  elapsedMs: number,
-): KeyList {
-  const read = createReader(engine);
-  const aged = (key: KeySnapshot | undefined, byMs: number): KeySnapshot | undefined =>
-    key?.ttlMs === undefined ? key : { ...key, ttlMs: Math.ceil((key.ttlMs - byMs) / 1000) * 1000 };
-  return listKeys(data, read, written, (name, extent) => {
-    const before = aged(readInitialKey(data, name, extent), elapsedMs);
-    if (extent === 'whole') return [before, aged(readKey(read, name, extent), 0)];
-    return [before, read('EXISTS', name) === 0 ? undefined : before];
-  });
-}
-
-/** Returns an error message if the data can't be restored, as on a Server that is older than the data. */
-function restoreDataset(engine: Engine, dataset: Dataset | undefined): readonly string[] {
-  if (dataset === undefined) return [];
-  const buffer = (text: string): Buffer => toBuffer(text as ByteString);
-  try {
-    for (const { name, payload, ttlMs } of dataset.keys)
-      engine.call('RESTORE', buffer(name), ttlMs, buffer(payload));
-    engine.call('FUNCTION', 'RESTORE', buffer(dataset.functions));
-    return [];
-  } catch (error) {
-    return [`The initial data couldn't be loaded: ${(error as Error).message}`];
-  }
-}
-
-/** Runs the setup commands, one per line, and returns the error messages. Lines that start with # are comments. */
-function runSetupCommands(engine: Engine, text: string): readonly string[] {
-  const errors: string[] = [];
-  for (const [index, line] of text.split('\n').entries()) {
-    if (/^\s*(#|$)/.test(line)) continue;
-    const message = runSetupLine(engine, line);
-    if (message !== undefined) errors.push(`line ${index + 1}: ${message}`);
-  }
-  // DISCARD only succeeds inside a transaction.
-  if (runSetupLine(engine, 'DISCARD') === undefined)
-    errors.push("MULTI has no EXEC, so the commands after it didn't run.");
-  for (const [index, { size }] of engine.core.keyspace.databases.entries())
-    if (index > 0 && size > 0)
-      errors.push(
-        `Setup wrote to database ${index}, but the script starts in database 0, and Data only shows that one.`,
-      );
-  return errors;
-}
-
-function runSetupLine(engine: Engine, line: string): string | undefined {
-  const [name, ...args] = splitArguments(fromText(line)) ?? [];
-  if (name === undefined) return 'missing closing quote';
-  try {
-    engine.call(name, ...args.map(toBuffer));
-    return undefined;
-  } catch (error) {
-    return (error as Error).message;
   }
 }
 
@@ -316,11 +229,26 @@ function openInDebugger(
   if (args === undefined) return new ErrorReply('missing closing quote in ARGV');
   const functionName = isLibrary(source) ? { functionName: fromText(input.functionName) } : undefined;
   try {
-    return openDebugger(engine, { source, keys, args, ...functionName }, print);
+    const script = openDebugger(
+      engine,
+      { source, keys, args, context: input.context, ...functionName },
+      print,
+    );
+    return findRefusal(input, engine) ?? script;
   } catch (thrown) {
     if (thrown instanceof ErrorReply) return thrown;
     throw thrown;
   }
+}
+
+/**
+ * Returns the error with which the server refuses to start the script, as for a key that the recorded user may not
+ * access. The recorded call itself did start, but its script or keys may have been edited since.
+ */
+function findRefusal(input: Input, engine: Engine): ErrorReply | undefined {
+  if (!input.context?.isReadonly && input.context?.user === undefined) return undefined;
+  const reply = runObserved(engine, input, () => ({ onCall: () => ({ reply: null }) }));
+  return reply instanceof ErrorReply ? reply : undefined;
 }
 
 /** Runs the script to completion. If it is stopped early, returns a message that says why. */
@@ -347,41 +275,4 @@ function listCalledCommands(script: ScriptDebugger): readonly Command[] {
     reply: truncateText(toText(reply as ByteString)),
     ...(effect !== '' && { replicatedAs: truncateText(toText(effect as ByteString)) }),
   }));
-}
-
-/**
- * Returns the keys that these effects write. A command without key arguments, such as FLUSHALL, counts as writing every
- * key.
- */
-function collectWrittenKeys(effects: readonly Effect[], { engine, keyNames }: InitialData): Set<ByteString> {
-  const written = new Set<ByteString>();
-  for (const { argv } of effects) {
-    const keys = keysWrittenBy(engine.core.commands, argv);
-    for (const key of keys === 'any' ? keyNames : keys) written.add(key);
-  }
-  return written;
-}
-
-/** Reads a key as it was before the script ran, and caches the result. */
-function readInitialKey(
-  { snapshotsByKey, callReadOnly }: InitialData,
-  name: ByteString,
-  extent: Extent,
-): KeySnapshot | undefined {
-  const id = `${extent} ${name}` as const;
-  if (!snapshotsByKey.has(id)) snapshotsByKey.set(id, readKey(callReadOnly, name, extent));
-  return snapshotsByKey.get(id);
-}
-
-function truncateText(text: string): string {
-  return text.length <= MAX_TEXT_LENGTH ? text : `${text.slice(0, MAX_TEXT_LENGTH)}…`;
-}
-
-function formatTruncatedReply(reply: Reply): string {
-  try {
-    const text = formatReply(toResp2Reply(reply), { raw: false }).trimEnd();
-    return text.length <= MAX_REPLY_LENGTH ? text : `${text.slice(0, MAX_REPLY_LENGTH)}…`;
-  } catch (error) {
-    return `The page can't show this reply: ${(error as Error).message}.`;
-  }
 }

@@ -52,7 +52,7 @@ describe('a playground share link', () => {
 
   it('from a newer version restores the supported fields and shows a warning', async () => {
     const newer = { ...SAVED, server: 'redis-12.0', clients: [1], step: 'last' } as never;
-    const link = (await encodeLink(newer)).replace('#1.', '#3.');
+    const link = (await encodeLink(newer)).replace('#1.', '#4.');
     expect(await decodeLink(link, SERVERS)).toEqual({
       state: { ...SAVED, server: '', step: undefined },
       problem: expect.stringMatching(/newer version/),
@@ -62,6 +62,11 @@ describe('a playground share link', () => {
   it.each([
     ['truncated', async () => (await encodeLink(SAVED)).slice(0, -20), /broken/],
     ['an unrelated URL fragment', async () => '#top', /broken/],
+    [
+      'in a database that does not exist',
+      async () => encodeLink({ ...SAVED, context: { db: 16 } }),
+      /broken/,
+    ],
     ['missing its script', async () => encodeLink({ keys: 'a' } as never), /broken/],
     ['in an unknown encoding', async () => '#7.AAAA', /newer version/],
   ])('returns an error message instead of a state when it is %s', async (_title, link, problem) => {

@@ -1,10 +1,10 @@
 /** Reads and writes a project's files through the server of `tidelock play`. */
 import type { DiskFile } from '../../protocol.ts';
-import type { FileSource } from './open-file.ts';
+import { type FileSource, ServerGoneError } from './open-file.ts';
 
 const REQUEST_TIMEOUT_MS = 30_000;
-const UNREACHABLE_MESSAGE =
-  "tidelock play isn't responding, so the page can't read or save files. To keep your edits, download the script.";
+/** The status for a wrong token, which this page's token becomes when `tidelock play` restarts on the same port. */
+const FORBIDDEN = 403;
 
 export function createFileSource(path: string): FileSource {
   const url = `file?path=${encodeURIComponent(path)}`;
@@ -15,9 +15,10 @@ export function createFileSource(path: string): FileSource {
 }
 
 async function requestFile(url: string, options: RequestInit): Promise<DiskFile> {
-  const { isOk, body } = await fetch(url, { ...options, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) })
-    .then(async (response) => ({ isOk: response.ok, body: await response.text() }))
-    .catch(() => ({ isOk: false, body: UNREACHABLE_MESSAGE }));
-  if (!isOk) throw new Error(body.trim());
+  const { status, body } = await fetch(url, { ...options, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) })
+    .then(async (response) => ({ status: response.status, body: await response.text() }))
+    .catch(() => ({ status: undefined, body: '' }));
+  if (status === undefined || status === FORBIDDEN) throw new ServerGoneError();
+  if (status !== 200) throw new Error(body.trim());
   return JSON.parse(body) as DiskFile;
 }

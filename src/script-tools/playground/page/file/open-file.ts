@@ -2,7 +2,8 @@
  * A script that the page has opened: its text, the version on disk that the text is based on, and whether it is saved.
  * Unsaved text is only ever replaced by `discardEdits`, and only `overwrite` saves over a version that wasn't edited.
  */
-import type { DiskFile, Input } from '../../protocol.ts';
+import type { DiskFile } from '../../protocol.ts';
+import type { FileState } from '../tab-storage.ts';
 
 /** The file behind an `OpenFile`. Both methods reject with a message for the user. */
 export interface FileSource {
@@ -10,24 +11,22 @@ export interface FileSource {
   write(text: string, version: string): Promise<DiskFile>;
 }
 
-/** The part of an `OpenFile` that survives a reload. */
-export interface FileState {
-  readonly base: DiskFile;
-  /** The editor's text, and the call. It has no `keys` until the file has been read or edited. */
-  readonly input: Partial<Input> & Pick<Input, 'script'>;
+export class ServerGoneError extends Error {
+  override readonly message =
+    "tidelock play isn't responding. To keep your edits, start it again and paste its new address here:";
 }
 
 const NOT_READ: DiskFile = { text: '', version: '' };
 
 export class OpenFile {
   readonly name: string;
-  /** Undefined for a script from a link. */
+  /** Undefined for a script that has no file, such as one from a link. */
   readonly #source: FileSource | undefined;
   #base: DiskFile;
   /** The newest version seen on disk. It differs from the base only while unsaved edits conflict with it. */
   #latest: DiskFile;
   #input: FileState['input'];
-  #readError: string | undefined;
+  #readError: Error | undefined;
   #saveError: string | undefined;
   /** Requests run one at a time, so that an old reply can't arrive after a newer one. */
   #lastRequest = Promise.resolve();
@@ -52,10 +51,19 @@ export class OpenFile {
     return this.isUnsaved && this.#latest.version !== this.#base.version && this.#readError === undefined;
   }
 
+  /** The newest text that was seen on disk. */
+  get diskText(): string {
+    return this.#latest.text;
+  }
+
+  get isServerGone(): boolean {
+    return this.#readError instanceof ServerGoneError;
+  }
+
   /** Explains why the script can't be saved, or why the last save failed. */
   get problem(): string | undefined {
     const { readOnlyReason } = this.#latest;
-    if (this.#readError !== undefined) return this.#readError;
+    if (this.#readError !== undefined) return this.#readError.message;
     if (readOnlyReason !== undefined)
       return `You can't save this script here, because ${readOnlyReason}. To keep your edits, download it.`;
     if (this.hasConflict) return `${this.name} has changed on disk since you began to edit it.`;
@@ -101,7 +109,7 @@ export class OpenFile {
       else if (file.text === this.#input.script || file.text === this.#base.text)
         this.#rebase(file, this.#input.script);
     } catch (error) {
-      this.#readError = (error as Error).message;
+      this.#readError = error as Error;
     }
   }
 

@@ -16,8 +16,16 @@ const theme = EditorView.theme({
   '&.cm-focused': { outline: 'none' },
   '.cm-scroller': { fontFamily: 'var(--mono)', lineHeight: '1.6' },
   '.cm-content': { padding: '12px 0', caretColor: 'var(--fg)' },
-  '.cm-gutters': { backgroundColor: 'transparent', color: 'var(--dim)', border: 'none', paddingLeft: '8px' },
-  '.cm-lineNumbers .cm-gutterElement': { cursor: 'pointer' },
+  '.cm-gutters': { backgroundColor: 'transparent', color: 'var(--dim)', border: 'none' },
+  '.cm-lineNumbers .cm-gutterElement': { cursor: 'pointer', position: 'relative', paddingLeft: '24px' },
+  '.cm-gutterElement:hover::before, .cm-breakpoint::before': {
+    content: '""',
+    position: 'absolute',
+    inset: '6px auto auto 9px',
+    border: '5px solid var(--bad)',
+    borderRadius: '50%',
+  },
+  '.cm-gutterElement:not(.cm-breakpoint)::before': { opacity: '0.4' },
   '.cm-line': { padding: '0 16px 0 10px' },
   '.cm-placeholder': { color: 'var(--dim)' },
   '.cm-next': {
