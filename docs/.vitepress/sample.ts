@@ -1,5 +1,5 @@
 /** Recognises the code blocks that can run in the playground: Lua scripts with a `try` comment, and redis-cli commands. */
-import type { LinkState } from '../../src/script-tools/playground/page/link.ts';
+import type { LinkState } from '../../src/script-tools/playground/page/shared/link.ts';
 
 /**
  * Gives a script's keys and arguments, as for `tidelock eval`. Each `|` starts a command that creates test data:

@@ -1,6 +1,6 @@
 /** Replaces a sample's "Run it here" button with the playground. ../markdown.ts adds the buttons. */
 import { withBase } from 'vitepress';
-import { encodeLink } from '../../../src/script-tools/playground/page/link.ts';
+import { encodeLink } from '../../../src/script-tools/playground/page/shared/link.ts';
 
 export async function runSample({ target }: Event): Promise<void> {
   if (!(target instanceof HTMLElement) || target.dataset.sample === undefined) return;

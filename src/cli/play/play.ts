@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { toText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
-import { isLink } from '../../script-tools/playground/page/link.ts';
+import { isLink } from '../../script-tools/playground/page/shared/link.ts';
 import type { Project } from '../../script-tools/playground/protocol.ts';
 import { parseScriptSelector } from '../../script-tools/project/embedded/source/script-selector.ts';
 import { readNamedScript } from '../../script-tools/project/named-script.ts';

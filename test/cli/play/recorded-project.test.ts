@@ -16,7 +16,11 @@ import {
   writeCallData,
 } from '../../../src/script-tools/debugger/forwarded-call.ts';
 import { openForwardedCall } from '../../../src/script-tools/debugger/open-forwarded-call.ts';
-import { decodeLink, encodeLink, type LinkState } from '../../../src/script-tools/playground/page/link.ts';
+import {
+  decodeLink,
+  encodeLink,
+  type LinkState,
+} from '../../../src/script-tools/playground/page/shared/link.ts';
 import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { dumpKey } from '../../../src/script-tools/recorder/call-recorder.ts';
 import { quickOrFull } from '../../support/effort.ts';

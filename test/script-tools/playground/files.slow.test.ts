@@ -14,7 +14,7 @@ import {
 } from '../../../src/cli/play/page-server.ts';
 import { createRequestHandler } from '../../../src/cli/play/play.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { encodeLink } from '../../../src/script-tools/playground/page/link.ts';
+import { encodeLink } from '../../../src/script-tools/playground/page/shared/link.ts';
 import { quickOrFull } from '../../support/effort.ts';
 import { chromiumPath } from '../../support/installed.ts';
 import { launchChromium } from '../../support/lab/browser.ts';

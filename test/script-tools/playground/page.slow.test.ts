@@ -8,7 +8,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTes
 import { buildPlayground } from '../../../build/playground.ts';
 import { type PageServer, servePage } from '../../../src/cli/play/page-server.ts';
 import { EXAMPLES } from '../../../src/script-tools/playground/example/all.ts';
-import { decodeLink, type LinkState } from '../../../src/script-tools/playground/page/link.ts';
+import { decodeLink, type LinkState } from '../../../src/script-tools/playground/page/shared/link.ts';
 import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { chromiumPath } from '../../support/installed.ts';
 import { launchChromium } from '../../support/lab/browser.ts';

@@ -1,7 +1,7 @@
 /** The console: one or more clients side by side, each with its own prompt. They work on the data in the Data panel. */
 import type { Completions, Input } from '../protocol.ts';
-import { element, elementById } from './element.ts';
 import type { EngineClient } from './engine-client.ts';
+import { element, elementById } from './shared/element.ts';
 
 /** Each client keeps this many commands and replies on screen. */
 const MAX_LINES = 200;

@@ -7,8 +7,8 @@ import type { Diagnostic } from '@codemirror/lint';
 import type { ChangeSpec, EditorState, Extension } from '@codemirror/state';
 import { type EditorView, hoverTooltip } from '@codemirror/view';
 import type { Edits, PageDiagnostic } from '../protocol.ts';
-import { element } from './element.ts';
 import type { EngineClient } from './engine-client.ts';
+import { element } from './shared/element.ts';
 
 /** Asks the worker about a position in the script. */
 export type QueryWorker = EngineClient['query'];
@@ -38,7 +38,6 @@ export function diagnosticOf(state: EditorState, finding: PageDiagnostic): Diagn
     fix === undefined ? [] : [{ name: fix.title, apply: (view: EditorView) => applyEdits(view, fix.edits) }];
   return { from, to: Math.min(from + word.length, state.doc.length), severity, message, actions };
 }
-
 
 export function applyEdits(view: EditorView, edits: Edits): void {
   view.dispatch({ changes: toChanges(edits) });

@@ -4,7 +4,7 @@
 import { describeContext } from '../../debugger/call-context.ts';
 import type { Input, PageDiagnostic, ProfileResult } from '../protocol.ts';
 import { type Editor, type EditorCallbacks, makeEditor, type OpenedScript } from './editor.ts';
-import { element, elementById } from './element.ts';
+import { element, elementById } from './shared/element.ts';
 
 /** The parts of an input that have no field. */
 type FixedInput = Pick<Input, 'nowMs' | 'dataset' | 'ignoresProjectData' | 'omittedKeyCount' | 'context'>;

@@ -1,7 +1,7 @@
 /** Starts the page. */
 import type { Project } from '../protocol.ts';
-import { elementById } from './element.ts';
 import { Playground } from './playground.ts';
+import { elementById } from './shared/element.ts';
 import { setUpThemeToggle } from './style/theme.ts';
 
 // Hide the header inside an iframe, because the surrounding page has its own.

@@ -9,7 +9,7 @@ import type {
   StepState,
   ValueRow,
 } from '../protocol.ts';
-import { element, elementById } from './element.ts';
+import { element, elementById } from './shared/element.ts';
 
 /** Longer replies are truncated to keep the page responsive. A button copies the full reply. */
 const MAX_REPLY_LENGTH = 20_000;

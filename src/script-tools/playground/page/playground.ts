@@ -7,11 +7,9 @@ import { EXAMPLES } from '../example/all.ts';
 import type { FromWorker, Input, KeyList, ProfileResult, Project, Run, StepState } from '../protocol.ts';
 import { ClientPanel } from './client-panel.ts';
 import type { OpenedScript } from './editor.ts';
-import { element, elementById } from './element.ts';
 import { EngineClient } from './engine-client.ts';
-import type { FileBar } from './file-bar.ts';
+import type { FileBar } from './file/file-bar.ts';
 import { InputForm } from './input-form.ts';
-import { decodeLink, describeOmittedData, encodeLink, type LinkState } from './link.ts';
 import {
   renderCommands,
   renderCurrentStep,
@@ -22,8 +20,10 @@ import {
 } from './outcome.ts';
 import { PROJECT_ID, ScriptMenu } from './script-menu.ts';
 import { ShareBar } from './share-bar.ts';
+import { element, elementById } from './shared/element.ts';
+import { decodeLink, describeOmittedData, encodeLink, type LinkState } from './shared/link.ts';
+import { TabStorage } from './shared/tab-storage.ts';
 import { registerShortcuts } from './shortcut.ts';
-import { TabStorage } from './tab-storage.ts';
 import { Timeline } from './timeline.ts';
 
 /** The script runs once the user has stopped typing for this long. */

@@ -6,8 +6,8 @@ import { EXAMPLES } from '../example/all.ts';
 import type { Example } from '../example/example.ts';
 import { type EditableFields, hasSameEditableFields, isBasedOn } from '../example/resemblance.ts';
 import type { Input, Project } from '../protocol.ts';
-import { element, elementById } from './element.ts';
-import type { TabStorage } from './tab-storage.ts';
+import { element, elementById } from './shared/element.ts';
+import type { TabStorage } from './shared/tab-storage.ts';
 
 type EntryInput = Partial<Input> & EditableFields;
 

@@ -1,10 +1,10 @@
 /** The buttons that take a script out of the page: Share, and the downloads of the script and of the page. */
 import { encodeText, type FileFormat } from '../encode-text.ts';
 import type { Dataset, Input, Project } from '../protocol.ts';
-import { element, elementById } from './element.ts';
-import { encodeLink, type LinkState } from './link.ts';
 import { buildOfflinePage } from './saved-page.ts';
-import type { TabStorage } from './tab-storage.ts';
+import { element, elementById } from './shared/element.ts';
+import { encodeLink, type LinkState } from './shared/link.ts';
+import type { TabStorage } from './shared/tab-storage.ts';
 
 /** A shared command must fit into one argument of a Linux process, which holds 128 KiB. */
 const MAX_SHARED_LINK_LENGTH = 100_000;

@@ -2,7 +2,7 @@
  * The bar at the bottom: the Run and step buttons, and a slider with a tick for each command that the script called.
  */
 import type { Run, StepState } from '../protocol.ts';
-import { element, elementById } from './element.ts';
+import { element, elementById } from './shared/element.ts';
 import { registerShortcuts } from './shortcut.ts';
 
 export interface TimelineActions {

@@ -1,5 +1,5 @@
 /** Shows the text on disk beside the user's edits, with the lines that differ marked. */
-import { element, elementById } from '../element.ts';
+import { element, elementById } from '../shared/element.ts';
 import { diffLines } from './line-diff.ts';
 
 export class ConflictView {

@@ -2,8 +2,8 @@
  * Takes a tab's edits to a restarted `tidelock play`. Its page usually has another port, and so can't read this tab's
  * storage. The edits therefore travel in the URL fragment. They open in a new tab, so a wrong address loses nothing.
  */
-import { compressFields, decompressFields } from '../link.ts';
-import type { TabState } from '../tab-storage.ts';
+import { compressFields, decompressFields } from '../shared/link.ts';
+import type { TabState } from '../shared/tab-storage.ts';
 
 const FRAGMENT_PREFIX = '#edits.';
 /** Firefox accepts URLs of up to 1 MiB. */

@@ -3,7 +3,7 @@
  * Unsaved text is only ever replaced by `discardEdits`, and only `overwrite` saves over a version that wasn't edited.
  */
 import type { DiskFile } from '../../protocol.ts';
-import type { FileState } from '../tab-storage.ts';
+import type { FileState } from '../shared/tab-storage.ts';
 
 /** The file behind an `OpenFile`. Both methods reject with a message for the user. */
 export interface FileSource {

@@ -3,8 +3,8 @@
  * browsers never send to a server. The fragment starts with a format version, such as `1.`. Newer versions may only add
  * fields, so an older page can still open the fields it knows.
  */
-import type { CallContext } from '../../debugger/call-context.ts';
-import type { Dataset, Input } from '../protocol.ts';
+import type { CallContext } from '../../../debugger/call-context.ts';
+import type { Dataset, Input } from '../../protocol.ts';
 
 /** The state that a link contains. */
 export interface LinkState extends Input {

@@ -1,5 +1,5 @@
 /** Keeps a tab's scripts and choices in `sessionStorage`, so that they survive a reload, Back and Forward. */
-import type { DiskFile, Input } from '../protocol.ts';
+import type { DiskFile, Input } from '../../protocol.ts';
 
 /** The part of an `OpenFile` that survives a reload. */
 export interface FileState {

@@ -1,6 +1,10 @@
 import { deflateRawSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { decodeLink, encodeLink, type LinkState } from '../../../../src/script-tools/playground/page/link.ts';
+import {
+  decodeLink,
+  encodeLink,
+  type LinkState,
+} from '../../../../../src/script-tools/playground/page/shared/link.ts';
 
 const SERVERS = ['', 'valkey-9.1'];
 const SAVED: LinkState = {

@@ -2,15 +2,15 @@
  * The file menu, the Save button and the banner for conflicts, shown when `tidelock play` serves a project. The editor
  * always shows the text of the menu's entry. That file is polled, so changes from another editor appear in the page.
  */
-import type { FileFormat } from '../encode-text.ts';
-import type { Input, Project } from '../protocol.ts';
-import { element, elementById } from './element.ts';
-import { ConflictView } from './file/conflict-view.ts';
-import { createFileSource } from './file/file-source.ts';
-import { sendEdits } from './file/hand-over.ts';
-import { OpenFile } from './file/open-file.ts';
-import type { LinkState } from './link.ts';
-import type { FileState, TabState, TabStorage } from './tab-storage.ts';
+import type { FileFormat } from '../../encode-text.ts';
+import type { Input, Project } from '../../protocol.ts';
+import { element, elementById } from '../shared/element.ts';
+import type { LinkState } from '../shared/link.ts';
+import type { FileState, TabState, TabStorage } from '../shared/tab-storage.ts';
+import { ConflictView } from './conflict-view.ts';
+import { createFileSource } from './file-source.ts';
+import { sendEdits } from './hand-over.ts';
+import { OpenFile } from './open-file.ts';
 
 /** How often to check the open file for changes on disk. */
 const POLL_INTERVAL_MS = 1000;
