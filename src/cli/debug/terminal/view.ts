@@ -234,7 +234,8 @@ export function describeCall(
   const list = (args: readonly ByteString[]): string => shorten(args.map(quoteArgument).join(' ')) || 'none';
   const what = kind === 'function' ? `the function ${stripVersionSuffix(name) ?? name}` : 'this script';
   const from = describeCaller(caller);
-  const how = describeContext(context);
+  // The protocol shows in the reply, and would otherwise be named for every call of some clients.
+  const how = describeContext({ ...context, resp: undefined });
   return `Your program called ${what}${how && ` (${how})`}. Keys: ${list(keys)}; arguments: ${list(args)}${from && `\n${from}`}`;
 }
 

@@ -46,6 +46,10 @@ export class ConsoleClients {
     this.#engine = data.engine;
     this.#data = data;
     this.#listener = listener;
+    // The manual clock can't advance while a script runs, so its time slices would be too long for Stop.
+    const { world } = this.#engine.core;
+    const offsetMs = world.monotonicMs() - this.#clock.monotonicMs();
+    world.monotonicMs = () => this.#clock.monotonicMs() + offsetMs;
     this.#engine.on('effect', () => {
       this.#isDataPanelStale = true;
     });
@@ -110,6 +114,8 @@ export class ConsoleClients {
   /** Ends a client's script with an error. Unlike SCRIPT KILL, this also works after the script has written. */
   stopScript(): void {
     this.#engine.core.executor.busyScripts.script?.stop('You stopped the script.');
+    // Passing on the script's writes may take longer than the page waits for a stop.
+    this.#reportIdle();
   }
 
   close(): void {
