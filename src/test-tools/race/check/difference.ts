@@ -1,5 +1,5 @@
 /** Lists how the data, rows and writes of two outcomes differ. */
-import { ageSeededValue, type KeySnapshot } from '../redis/final-data.ts';
+import { ageSeededValue, haveSameMetadata, type KeySnapshot } from '../redis/final-data.ts';
 import { isPossibleWrite, type Write } from '../runtime/actor.ts';
 import { subtract } from '../runtime/multiset.ts';
 import type { Outcome } from './outcome.ts';
@@ -19,7 +19,11 @@ export function compareEffects(own: Outcome, serial: Outcome): readonly Differen
   const differences: Difference[] = [];
   for (const name of new Set([...own.data.keys(), ...serial.data.keys()])) {
     const [actual, expected] = [readKey(own, name, serial), readKey(serial, name, own)];
-    if (!haveSameValue(actual, expected) || hasTtl(actual) !== hasTtl(expected))
+    if (
+      !haveSameValue(actual, expected) ||
+      hasTtl(actual) !== hasTtl(expected) ||
+      !haveSameMetadata(actual, expected)
+    )
       differences.push({ kind: 'key', name: name.replace(/^0 /, ''), actual, expected });
   }
   // Reports name the first difference, so certain writes come before possible ones.
@@ -38,7 +42,7 @@ function readKey({ data, clockTimesMs }: Outcome, name: string, other: Outcome):
 }
 
 /** The members of a sorted set are in another order after their IDs have been renamed. Each includes its score. */
-function haveSameValue(one: KeySnapshot, other: KeySnapshot): boolean {
+export function haveSameValue(one: KeySnapshot, other: KeySnapshot): boolean {
   if (one.text === other.text) return true;
   if (one.members === undefined || one.members.length !== other.members?.length) return false;
   return one.type === other.type && subtract(one.members, other.members).length === 0;

@@ -212,7 +212,8 @@ export function mapOutcomeValues(outcome: Outcome, map: (text: string, location:
 }
 
 /** Sorts the members of a set or hash again if they have changed, because their order may depend on what was masked. */
-function mapKeySnapshot(value: KeySnapshot, map: (text: string) => string): KeySnapshot {
+function mapKeySnapshot(given: KeySnapshot, map: (text: string) => string): KeySnapshot {
+  const value = given.metadata === undefined ? given : { ...given, metadata: given.metadata.map(map).sort() };
   if (value.members === undefined)
     return { ...value, text: value.text && map(value.text), items: value.items?.map(map) };
   const members = value.members.map(map);

@@ -1,9 +1,10 @@
 /** Says in one line how an outcome differs from the serial ones, by naming a single field. The table shows the rest. */
 import { bytes, toText } from '../../../base/bytes.ts';
 import { ERROR_MESSAGE_KEY } from '../check/call-result.ts';
-import { type Difference, hasTtl, type Sides } from '../check/difference.ts';
+import { type Difference, hasTtl, haveSameValue, type Sides } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
 import { isHttpHeaderPartOfResult, type SerialMatch, type SerialOutcomes } from '../check/serial-outcomes.ts';
+import type { KeySnapshot } from '../redis/final-data.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import { subtract } from '../runtime/multiset.ts';
 import { excerpt } from './excerpt.ts';
@@ -117,7 +118,9 @@ export function describeDifference(difference: Difference, peers: readonly Diffe
   if (difference.kind === 'rows') return contrastItems(difference.table, 'row', difference);
   const { actual, expected } = difference;
   const name = toText(bytes(difference.name));
-  if (actual.text === expected.text)
+  if (haveSameValue(actual, expected) && hasTtl(actual) === hasTtl(expected))
+    return contrastMetadata(name, difference);
+  if (haveSameValue(actual, expected))
     return hasTtl(actual) ? [`${name} has a TTL`, 'it has none'] : [`${name} has no TTL`, 'it has one'];
   const noun = actual.memberNoun ?? expected.memberNoun;
   if (noun === undefined || (noun === 'member' && !(actual.members && expected.members))) {
@@ -126,6 +129,16 @@ export function describeDifference(difference: Difference, peers: readonly Diffe
   }
   const [ones = [], others = []] = [actual.members, expected.members];
   return contrastItems(name, noun, { actual: subtract(ones, others), expected: subtract(others, ones) });
+}
+
+function contrastMetadata(name: string, { actual, expected }: Sides<KeySnapshot>): Contrast {
+  const [ones = [], others = []] = [actual.metadata, expected.metadata];
+  const [extra, missing] = [subtract(ones, others), subtract(others, ones)];
+  const line = extra[0] ?? missing[0]!;
+  const property = line.slice(0, line.lastIndexOf(': '));
+  const read = (lines: readonly string[]) =>
+    lines.find((each) => each.startsWith(`${property}: `))?.slice(property.length + 2) ?? 'missing';
+  return [`${property} in ${name} is ${read(extra)}`, `it is ${read(missing)}`];
 }
 
 /** Prefers a field that also differs from the `alternatives` to the expected value. */
