@@ -14,6 +14,7 @@ import type { Run } from '../run/runner.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import { subtract } from '../runtime/multiset.ts';
 import { listDifferingFields, readField } from './field.ts';
+import { findBlamedMatch } from './mismatch.ts';
 
 export type ClientLibrary = 'ioredis' | 'redis';
 
@@ -57,17 +58,23 @@ export async function adviseOnResults(
 ): Promise<string | undefined> {
   if (run.problem?.kind !== 'not serializable') return undefined;
   const { outcome, serialOutcomes } = run.problem;
+  // The advice must not say that the data matches if the headline says that it differs.
+  const isAboutResults = findBlamedMatch(outcome, serialOutcomes) === undefined;
   const refusal = findRefusal(run, outcome, serialOutcomes);
-  if (refusal !== undefined)
-    return (
-      `Only a result differs: the stored data and the writes match a serial execution without caller ${callerLetter(refusal.caller)}.\n` +
-      `If its result means "I did nothing, try again", add this option:\n\n  refused: (result) => ${refusal.test},`
-    );
+  if (refusal !== undefined) {
+    const name = `caller ${callerLetter(refusal.caller)}`;
+    const opening = isAboutResults
+      ? `Only a result differs: the stored data and the writes match a serial execution without ${name}.`
+      : `This outcome would be correct if ${name} had been refused.`;
+    return `${opening}\nIf its result means "I did nothing, try again", add this option:\n\n  refused: (result) => ${refusal.test},`;
+  }
   if (!serialOutcomes.hasSameEffects(outcome)) return adviseOnListOrder(outcome, serialOutcomes);
   const source = await loadSource();
   const assertion = source && writeTimelessAssertion(source);
   return (
-    'Only the results differ: the stored data and the writes match a serial execution.\n' +
+    (isAboutResults
+      ? 'Only the results differ: the stored data and the writes match a serial execution.\n'
+      : 'A serial execution can leave this data behind, but only with other results.\n') +
     "That is a bug if a caller got a wrong answer, as in a double sale. If it's harmless, " +
     (assertion === undefined
       ? 'return nothing from your callers, so that only their writes are compared, or assert what matters in `finally`.'
@@ -102,7 +109,8 @@ function findRefusal({ callOutcomes }: Run, outcome: Outcome, serial: SerialOutc
       outcome.results[at] === text ? 'declared' : kind,
     );
     const match = serial.match({ ...outcome, refusalKinds });
-    if (match?.differences.length === 0) return { caller, test };
+    if (match?.differences.length === 0 && match.toleratedDifferences.every(({ kind }) => kind !== 'effect'))
+      return { caller, test };
   }
   return undefined;
 }

@@ -31,25 +31,33 @@ export function pickReportedMatch(actual: Outcome, serial: SerialOutcomes): Seri
   return serial.compareWithEach(actual).find(isOnlyCalls) ?? closest;
 }
 
-export function describeMismatch(actual: Outcome, serial: SerialOutcomes): string {
+/** Returns the serial execution whose data or writes a report's headline names, or undefined if the headline is about the results. */
+export function findBlamedMatch(actual: Outcome, serial: SerialOutcomes): SerialMatch | undefined {
   const match = pickReportedMatch(actual, serial);
+  const refused = match === undefined ? -1 : findOmittedCaller(actual, match);
+  // A rate limiter counts the calls that it refuses in a serial execution too, so the count isn't to blame.
+  const isUsualRefusal = serial.outcomesWithMostCallers.some(({ refusalKinds }) => refusalKinds[refused]);
+  return isUsualRefusal && serial.hasSameEffects(actual) ? undefined : match;
+}
+
+function findOmittedCaller({ results }: Outcome, { serialOutcome }: SerialMatch): number {
+  return results.findIndex((result, at) => result !== undefined && serialOutcome.results[at] === undefined);
+}
+
+export function describeMismatch(actual: Outcome, serial: SerialOutcomes): string {
+  const match = findBlamedMatch(actual, serial);
   if (match === undefined) return describeResults(actual, serial);
   const others = serial.compareEffectsWithEach(actual);
   const listPeers = (one: Difference) => others.flat().filter((other) => subjectOf(other) === subjectOf(one));
   const telling = match.differences.filter((each) => listPeers(each).length >= others.length);
   const difference = pickDifference(telling.length > 0 ? telling : match.differences);
   const [found, expected] = describeDifference(difference, listPeers(difference));
-  const refused = actual.results.findIndex(
-    (result, at) => result !== undefined && match.serialOutcome.results[at] === undefined,
-  );
+  const refused = findOmittedCaller(actual, match);
   if (refused < 0) {
     const where =
       telling.length > 0 ? 'if the calls run one at a time' : 'in the most similar serial execution';
     return `${found}, but ${where}, ${expected}`;
   }
-  // A rate limiter counts the calls that it refuses in a serial execution too, so the count isn't to blame.
-  const isUsualRefusal = serial.outcomesWithMostCallers.some(({ refusalKinds }) => refusalKinds[refused]);
-  if (isUsualRefusal && serial.hasSameEffects(actual)) return describeResults(actual, serial);
   const result = actual.results[refused]!;
   const verb = result.startsWith('throws') ? 'threw' : `returned ${shorten(result)}`;
   return `caller ${callerLetter(refused)} ${verb} as if it had done nothing, but ${found}. Without that call, ${expected}`;

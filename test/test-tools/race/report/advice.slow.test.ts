@@ -176,3 +176,30 @@ describe('a handler that takes an ID and then pushes it', () => {
     expect(message).not.toContain(ADVICE);
   });
 });
+
+it.each<readonly [string, Partial<ExploreOptions>, (redis: Redis, name: string) => Promise<unknown>]>([
+  [
+    'a race',
+    {},
+    async (redis, name) => {
+      const ticket = await redis.incr('tickets');
+      await redis.set('last', name);
+      return ticket;
+    },
+  ],
+  [
+    'a lost reply',
+    { faults: ['lost reply'] },
+    (redis, name) =>
+      redis.eval(
+        "if ARGV[1] == 'b' and redis.call('SETNX', 'seen', 1) == 0 then return 0 end redis.call('SET', 'last', ARGV[1]) return 1",
+        0,
+        name,
+      ),
+  ],
+])('never says both that the data differs and that it matches, after %s', async (_, options, call) => {
+  const clients = ['a', 'b'].map((name) => (redis: Redis) => call(redis, name));
+  const message = await messageOf(explore({ ...options, clients }));
+  expect(message).toMatch(/^Race condition: /);
+  expect(message.includes('the writes match')).toBe(message.startsWith('Race condition: the calls returned'));
+});
