@@ -61,6 +61,11 @@ function compareWrites(
   });
 }
 
+/** A second charge with another idempotency key is no repetition. Any extra read is one, because a retry may ask about newer data. */
+export function isRepetition({ actual, expected }: Sides<readonly Write[]>): boolean {
+  return actual.length > expected.length && (expected.length > 0 || actual[0]?.kind === 'presumed read');
+}
+
 export function hasTtl({ expiresAtMs }: KeySnapshot): boolean {
   return expiresAtMs !== undefined;
 }

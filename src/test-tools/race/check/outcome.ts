@@ -41,7 +41,7 @@ export interface Outcome {
   readonly serialIds: SerialIds;
   /** If random IDs have been replaced by labels, the outcome as it was before. */
   readonly withRandomIds?: Outcome;
-  /** The published messages, and the calls to objects in the `steps` option. */
+  /** The published messages, the calls to objects in the `steps` option, other requests, and what was written to files. */
   readonly writes: readonly Write[];
   /** See `Execution.finishedCountAtTimeout`. */
   readonly finishedCountAtTimeout: number | undefined;
@@ -70,10 +70,16 @@ export interface Outcome {
   readonly listSentTexts: () => readonly (readonly [caller: number, text: string])[];
 }
 
+export interface OutcomeOptions {
+  readonly refused: ((result: unknown) => unknown) | undefined;
+  /** Whether the `mayRepeat` option lists a call. */
+  readonly mayRepeat: (callName: string) => boolean;
+}
+
 export async function captureOutcome(
   execution: Execution,
-  { host, databases, runtime, ignored }: Sandbox,
-  refused: ((result: unknown) => unknown) | undefined,
+  { host, databases, runtime, ignored, requests, files }: Sandbox,
+  { refused, mayRepeat }: OutcomeOptions,
 ): Promise<Outcome> {
   const { actors, events } = execution;
   const steps = events.filter((event) => event.kind === 'step');
@@ -85,10 +91,11 @@ export async function captureOutcome(
     .map((write) => ({ ...write, stepIndex: steps.findIndex((step) => step.write === write) }));
   const refusalKinds = actors.map((actor) => classifyResult(actor, runtime.locks, refused));
   // The reads of a caller that was certainly refused are taken to be only reads.
-  const possibleWrites = actors.flatMap(({ possibleWrites: own, index }) =>
+  const writesByActor = actors.map((actor) => [...actor.possibleWrites, ...requests.listWrites(actor)]);
+  const possibleWrites = writesByActor.flatMap((own, index) =>
     own.filter(({ kind }) => kind !== 'presumed read' || (refusalKinds[index] ?? 'guessed') === 'guessed'),
   );
-  for (const write of actors.flatMap((actor) => actor.possibleWrites))
+  for (const write of writesByActor.flat())
     if (!possibleWrites.includes(write)) runtime.noteIgnored(`the calls of ${nameOfWrite(write)}`);
   const { seeded } = runtime;
   const addsJob = ({ footprint }: Step) =>
@@ -100,7 +107,10 @@ export async function captureOutcome(
     data: new Map([...readFinalData(host)].filter(([name]) => !ignored.ignoresKey(name))),
     rowChanges,
     serialIds,
-    writes: [...calls, ...possibleWrites, ...host.server.applicationMessages],
+    writes: [...calls, ...possibleWrites, ...files.listWrites(), ...host.server.applicationMessages].map(
+      (write: Write) =>
+        write.callName !== undefined && mayRepeat(write.callName) ? { ...write, mayRepeat: true } : write,
+    ),
     finishedCountAtTimeout: execution.finishedCountAtTimeout,
     hasCrash: actors.some(({ hasCrashed }) => hasCrashed),
     uncertainCallers: actors

@@ -4,6 +4,7 @@ import { bytes, fromText, toText } from '../../../base/bytes.ts';
 export class IgnoredData {
   readonly keys = new Set<string>();
   readonly tables = new Set<string>();
+  readonly files = new Set<string>();
   readonly #matches: (name: string) => boolean;
 
   constructor(patterns: readonly string[]) {
@@ -15,6 +16,12 @@ export class IgnoredData {
     const key = resource.slice(resource.indexOf(' ') + 1);
     if (!this.#matches(key)) return false;
     this.keys.add(toText(bytes(key)));
+    return true;
+  }
+
+  ignoresFile(path: string): boolean {
+    if (!this.#matches(fromText(path))) return false;
+    this.files.add(path);
     return true;
   }
 

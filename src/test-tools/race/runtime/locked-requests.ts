@@ -1,6 +1,6 @@
 /**
  * Notices HTTP requests that a caller sends under a lock, unless they are part of a call to `steps`. No fence stops them, and the
- * default check wouldn't see one being repeated. Sockets don't show them all, because nock and MSW open none.
+ * default check forgives most of those that a failed caller has sent. Sockets don't show them all, because a mock may open none.
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import http from 'node:http';
@@ -23,7 +23,7 @@ export function watchLockedRequests(runtime: RaceRuntime, patches: Patches): voi
     hasReported = true;
     runtime.setAside({
       kind: 'other I/O',
-      problem: `a caller sends ${method.toUpperCase()} ${removeSecrets(url)} under its lock. A lost lock may repeat that request, which wasn't checked`,
+      problem: `a caller sends ${method.toUpperCase()} ${removeSecrets(url)} under its lock. A lost lock may repeat that request, and the explorer can only judge that for a call to \`steps\``,
       remedy: advice,
     });
   };

@@ -30,8 +30,10 @@ import { HANG_TIMEOUT_MS, Quiescence } from '../runtime/quiescence.ts';
 import { RaceRuntime } from '../runtime/race-runtime.ts';
 import { RealIo } from '../runtime/real-io.ts';
 import { watchRealTimers } from '../runtime/real-timers.ts';
+import { UsedFiles } from '../runtime/used-files.ts';
 import { StepInstrumenter } from '../step/instrument.ts';
 import { UnlistedFetch } from '../step/unlisted-fetch.ts';
+import { UnlistedRequests } from '../step/unlisted-requests.ts';
 import { KeyLocks } from './key-locks.ts';
 import { LockSteps } from './lock-steps.ts';
 import { TimerPolicy } from './timer-policy.ts';
@@ -66,6 +68,8 @@ export class Sandbox {
   readonly keyLocks: KeyLocks;
   readonly ignored: IgnoredData;
   readonly io: RealIo;
+  readonly requests: UnlistedRequests;
+  readonly files: UsedFiles;
   readonly quiescence: Quiescence;
   readonly stepInstrumenter: StepInstrumenter;
   readonly databases: Databases;
@@ -117,6 +121,8 @@ export class Sandbox {
     // RealIo wraps the socket hook, so that hook must be installed first.
     this.host.patchNetwork(patches);
     this.io = new RealIo(runtime, patches, (socket) => this.host.hasDiverted(socket));
+    this.requests = new UnlistedRequests(runtime, this.io, patches);
+    this.files = new UsedFiles(runtime, this.ignored, patches);
     this.unlistedFetch = options.hasFaults ? undefined : new UnlistedFetch(this, options.environment);
     this.databases = new Databases(runtime, options);
     watchRealTimers(runtime, this.world, this.io);
@@ -183,6 +189,7 @@ export class Sandbox {
     };
     if (actor.role !== 'background') this.#runningActors.add(actor);
     actor.hasStarted = true;
+    actor.onOperation = () => this.io.peers.recordStep();
     actor.startedAtMs = runtime.clock.elapsedMs;
     runtime.activeActor = actor;
     runtime

@@ -18,6 +18,8 @@ const READ_METHOD_PATTERN =
 export interface CallDescription {
   /** The call with its arguments. */
   readonly text: string;
+  /** The name that `mayRepeat` matches: the object and method, or a request's method and URL without its query. */
+  readonly callName: string;
   /** The statement, if the call runs SQL. */
   readonly sql: string | undefined;
   /** Whether the call probably changes something. */
@@ -42,7 +44,7 @@ export function describeCall(name: string, allArgs: readonly unknown[]): CallDes
     if (/\s|^[a-z]{3,8};?$/i.test(statement)) return describeSql(statement, args[1] ?? query.values);
   const method = name.slice(name.lastIndexOf('.') + 1).replace('$', '');
   const isWrite = !READ_METHOD_PATTERN.test(method.charAt(0).toLowerCase() + method.slice(1));
-  return { text: `${name}(${args.map(formatValue).join(', ')})`, sql: undefined, isWrite };
+  return { text: `${name}(${args.map(formatValue).join(', ')})`, callName: name, sql: undefined, isWrite };
 }
 
 export function describeSql(statement: string, values: unknown): CallDescription {
@@ -50,6 +52,7 @@ export function describeSql(statement: string, values: unknown): CallDescription
   const isSelect = /^(select|with)\b/i.test(sql) && !SQL_WRITE_PATTERN.test(sql);
   return {
     text: Array.isArray(values) && values.length > 0 ? `${sql} ${formatValue(values)}` : sql,
+    callName: sql,
     sql,
     isWrite: !isSelect && !SQL_CONTROL_PATTERN.test(sql),
   };
@@ -58,9 +61,18 @@ export function describeSql(statement: string, values: unknown): CallDescription
 function describeFetch(input: unknown, init: RequestInit | undefined): CallDescription {
   const request = Object(input) as Partial<Request>;
   const method = (init?.method ?? request.method ?? 'GET').toUpperCase();
-  const body = typeof init?.body === 'string' ? ` ${init.body}` : '';
-  const text = `fetch ${method} ${request.url ?? String(input)}${body}`;
-  return { text, sql: undefined, isWrite: method !== 'GET' && method !== 'HEAD' };
+  const body = typeof init?.body === 'string' ? init.body : '';
+  const description = describeHttpRequest(method, request.url ?? String(input), body);
+  return { ...description, text: `fetch ${description.text}` };
+}
+
+export function describeHttpRequest(method: string, url: string, body = ''): CallDescription {
+  return {
+    text: `${method} ${url}${body && ` ${body}`}`,
+    callName: `${method} ${url.replace(/^\w+:\/\/([^/]*@)?|\?.*/gs, '')}`,
+    sql: undefined,
+    isWrite: method !== 'GET' && method !== 'HEAD',
+  };
 }
 
 /** The properties in which drivers and ORMs report how many rows a statement has changed. */

@@ -194,20 +194,21 @@ export class ScheduledCall {
 
   #recordWrite(result: unknown): void {
     const { description, isUncertain, isUnlisted } = this.#options;
-    const { text, isWrite, sql } = description;
+    const { text, callName, isWrite, sql } = description;
     const kind = this.#lastStep?.usesDatabase ? 'query' : 'call';
     const { writes, possibleWrites } = this.#actor;
     if (isWrite && !changedNothing(result)) {
       if (this.#lastStep !== undefined) this.#lastStep.hasWritten = true;
-      if (isUncertain) possibleWrites.push({ kind: 'uncertain call', text, mayBeHarmless: true, isUnlisted });
+      if (isUncertain)
+        possibleWrites.push({ kind: 'uncertain call', text, callName, mayBeHarmless: true, isUnlisted });
       else {
         // With `lost lock`, a call that fails and rolls back may pass, so whatever its rollback can't undo must count.
         const owner = kind === 'call' && this.#runtime.locks.canBeLost ? this.#options.queueOwner : undefined;
-        writes.push({ kind, text, owner, mayBeHarmless: mayHaveChangedNothing(result) });
+        writes.push({ kind, text, callName, owner, mayBeHarmless: mayHaveChangedNothing(result) });
         if (this.#lastStep !== undefined) this.#lastStep.write = writes.at(-1);
       }
     } else if (kind === 'call' && (isWrite || sql === undefined) && !isConnection(result))
-      possibleWrites.push({ kind: 'presumed read', text, mayBeHarmless: true });
+      possibleWrites.push({ kind: 'presumed read', text, callName, mayBeHarmless: true });
   }
 
   #wrapCallback(callback: Callback): Callback {

@@ -1,10 +1,10 @@
 /**
  * Makes the requests of the global `fetch` steps, although the test hasn't listed it in `steps`. Such a request may be safe to
- * repeat, so it is recorded as an uncertain call. A test with faults doesn't use this, because the default check forgives a
- * caller that a fault has stopped its uncertain calls, and would so hide a charge.
+ * repeat, so it is recorded as an uncertain call. A test with faults doesn't use this, so that it has no verdict on a real
+ * service: the default check forgives most uncertain calls of a caller that a fault has stopped.
  *
- * A request to the application under test is no step, because the commands of its handler are. Only a request shows whether this
- * process serves a port, so the first one to each port runs unscheduled.
+ * Requests to a server in this process are left to unlisted-requests.ts, because it may be the application under test. Only a
+ * request shows whether this process serves a port, so the first one to each port runs unscheduled.
  */
 import { upstashUrlOf } from '../../../embedded/upstash/detect-request.ts';
 import type { Method } from '../../intercept/base/patches.ts';

@@ -106,6 +106,6 @@ it('explore() has no verdict on shared state in a file only if the callers both 
   const file = join(project, 'db.json');
   expect(await explore(callersDoing(() => writeFile(file, '{}')))).toMatchObject({ isComplete: true });
   expect(await noVerdictOf(callersDoing(() => writeFile(file, readFileSync(file))))).toContain(
-    `talked to the file ${file}`,
+    `one caller writes ${file} and another one uses it`,
   );
 });

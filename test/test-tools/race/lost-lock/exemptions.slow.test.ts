@@ -160,7 +160,7 @@ const SOCKETS: readonly Row[] = [
   ],
   [
     'a server that closes without a reply',
-    'ignored: traffic to 127.0.0.1',
+    'no verdict: runs twice',
     async (isBuggy) => {
       const port = await startServerInThread('socket.end()');
       return { usesSockets: true, work: payOnce(isBuggy, () => ask(port, 'pay')) };
@@ -168,7 +168,7 @@ const SOCKETS: readonly Row[] = [
   ],
   [
     'a server in this process',
-    'ignored: traffic to 127.0.0.1',
+    'no verdict: runs twice',
     async (isBuggy) => {
       const mock = createServer((socket) => socket.once('data', () => socket.end('paid')));
       await once(mock.listen(0, '127.0.0.1'), 'listening');

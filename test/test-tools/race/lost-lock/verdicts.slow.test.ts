@@ -250,6 +250,9 @@ describe('an HTTP request', () => {
   it('passes outside the lock', async () => {
     const url = await startProvider();
     const handle: Handler = ({ redis, using }) => using(() => redis.incr('total')).then(() => post(url));
-    expect((await explore(prepare(handle))).summary).toBe('all orders');
+    // A holder that fails after a loss never sends its request.
+    expect((await explore(prepare(handle))).summary).toMatch(
+      /^all orders; ignored the calls of POST \S+\/charges$/,
+    );
   });
 });

@@ -105,7 +105,7 @@ it('passes consumers that poll, sleep and acknowledge their entries in any order
   const work = (name: string, sleepMs: number) => async (redis: Redis) => {
     await redis.xadd('key', '*', 'job', 'send');
     await new Promise((resolve) => setTimeout(resolve, sleepMs));
-    const [[, [[id]]]] = (await readNext(redis, name)) as [[string, [[string]]]];
+    const id = String((await readNext(redis, name))?.[0]?.[1][0]?.[0]);
     await redis.multi().xack('key', 'mail', id).xdel('key', id).exec();
   };
   const setup = (redis: Redis) => redis.xgroup('CREATE', 'key', 'mail', '0', 'MKSTREAM');

@@ -148,8 +148,7 @@ const CASES: Readonly<Record<string, Case>> = {
   'a repeated call that is named like a read': {
     cause: 'possible race',
     options: { ...unlessDone(() => origin.getPage()), steps: { origin } },
-    line: '`finally`',
-    change: ASSERTION,
+    line: "mayRepeat: ['origin.getPage']",
   },
   'a repeated message': {
     cause: 'possible race',
@@ -160,8 +159,7 @@ const CASES: Readonly<Record<string, Case>> = {
   'a repeated request': {
     cause: 'possible race',
     options: unlessDone(async () => (await fetch(serviceUrl, { method: 'POST' })).text()),
-    line: 'idempotency key. In that case, check the outcome yourself in `finally`',
-    change: ASSERTION,
+    line: "mayRepeat: ['POST 127.0.0.1:*/']",
   },
   "a timer's effect": {
     cause: 'possible race',
