@@ -4,7 +4,6 @@ import { compareEffects } from '../check/difference.ts';
 import { renameIds } from '../check/id-renaming.ts';
 import type { Outcome } from '../check/outcome.ts';
 import type { Databases } from '../database/databases.ts';
-import { describeDifference } from '../report/mismatch.ts';
 import type { Run } from '../run/runner.ts';
 import { callerLetter, type Step } from '../runtime/actor.ts';
 import { subtract } from '../runtime/multiset.ts';
@@ -42,8 +41,10 @@ export function findOutcomeDifference(first: Outcome, rerun: Outcome): string | 
   if (difference.kind === 'rows')
     return `${difference.table} ended up with ${quote(difference.actual[0])} and then with ${quote(difference.expected[0])}`;
   const { name, actual, expected } = difference;
-  if (actual.text === expected.text) return describeDifference(difference).join(' the first time, and then ');
-  return `${name} ended up as ${quote(actual.text)} and then as ${quote(expected.text)}`;
+  const [own, rerunValue] = [actual, expected].map(({ text, metadata }) =>
+    actual.text === expected.text ? (metadata?.join(', ') ?? text) : text,
+  );
+  return `${name} ended up as ${quote(own)} and then as ${quote(rerunValue)}`;
 }
 
 function quote(text: string | undefined): string {
