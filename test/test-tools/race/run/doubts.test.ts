@@ -19,7 +19,7 @@ it('names a repeated load before a repeated log line, and each of them once', as
   expect(message.split('\n\n')).toEqual([
     expect.stringMatching(/^Can't judge: repo.findById\(1\) runs twice/),
     expect.stringMatching(/^ +a fill +b fill\n1 +EXISTS product/),
-    expect.stringMatching(/^That is a race condition, unless .* in `finally`\.$/),
+    expect.stringMatching(/^That is a race condition, unless .* add `mayRepeat: \['repo.findById']`\.$/),
     expect.stringMatching(
       /^Also, logger.info\("cache filled"\) runs twice.* take `logger` out of `steps`\.$/,
     ),
@@ -39,7 +39,7 @@ it("doesn't advise taking out an object that also has asynchronous calls", async
     if (!(await redis.exists('name'))) await redis.set('name', repo.describe());
   };
   expect(await noVerdictOf({ steps: { repo }, clients: [describe, describe], sharesMemory: false })).toMatch(
-    /repo.describe\(\) runs twice.* in `finally`/s,
+    /repo.describe\(\) runs twice.* add `mayRepeat: \['repo.describe']`/s,
   );
 });
 
