@@ -27,10 +27,10 @@ const HASH_OFFSET = 3;
 const MAX_SMALL_ARRAY_SIZE = 64;
 
 /** The node array shared by all tables with an empty hash part (dummynode in ltable.c). It is never written to. */
-const EMPTY_NODES: Slot[] = [undefined, undefined, END_OF_CHAIN, 0];
+const EMPTY_NODES = newNodes(1);
 
 /** The shared empty array part. Index 0 is always unused, so that an element's index equals its key. */
-const EMPTY_ARRAY: Slot[] = [undefined];
+const EMPTY_ARRAY = newArray(0);
 
 /** The result of `nextCursor` if the key is not in the table. */
 export const INVALID_KEY = -2;

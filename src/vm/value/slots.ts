@@ -27,17 +27,28 @@ const MAX_SLOT_COUNT = 2 ** 26;
  * exact size, and not as copy-on-write arrays.
  */
 const NIL: Slot = undefined;
+
+/**
+ * Replaces the `null` at the start of an array literal with nil. Without that `null`, V8 would store the literal as an array of
+ * doubles, and convert it at the first other value. Every access would then have to handle three kinds of array.
+ */
+function toSlots(literal: [null, ...Slot[]]): Slot[] {
+  const slots: Slot[] = literal;
+  slots[0] = NIL;
+  return slots;
+}
+
 /**
  * Prefilled arrays from which new hash and array parts are sliced or concatenated. With `push`, a long array would take
  * three times as long to build, and V8 would reserve room for 17 elements in a short one.
  */
-const FREE_NODES = repeatPattern([NIL, NIL, END_OF_CHAIN, 0], 256);
-const NILS = repeatPattern([NIL], 1024);
+const FREE_NODES = repeatPattern(toSlots([null, NIL, END_OF_CHAIN, 0]), 256);
+const NILS = repeatPattern(toSlots([null]), 1024);
 /** The maximum number of arguments for `concat`, so that they fit on the stack. */
 const MAX_CONCAT_ARGUMENTS = 4096;
 
 function repeatPattern(pattern: readonly Slot[], times: number): readonly Slot[] {
-  return Array.from({ length: times }, () => pattern).flat();
+  return pattern.concat(...Array.from({ length: times - 1 }, () => pattern));
 }
 
 /**
@@ -66,15 +77,11 @@ function extendWithPattern(start: readonly Slot[], pattern: readonly Slot[], len
  * @throws RangeError if the heap is too full
  */
 export function newNodes(size: number): Slot[] {
-  if (size === 1) return [NIL, NIL, END_OF_CHAIN, 0];
-  if (size === 2) return [NIL, NIL, END_OF_CHAIN, 0, NIL, NIL, END_OF_CHAIN, 0];
+  if (size === 1) return toSlots([null, NIL, END_OF_CHAIN, 0]);
+  if (size === 2) return toSlots([null, NIL, END_OF_CHAIN, 0, NIL, NIL, END_OF_CHAIN, 0]);
   if (size === 4)
-    return [
-      NIL,
-      NIL,
-      END_OF_CHAIN,
-      0,
-      NIL,
+    return toSlots([
+      null,
       NIL,
       END_OF_CHAIN,
       0,
@@ -86,7 +93,11 @@ export function newNodes(size: number): Slot[] {
       NIL,
       END_OF_CHAIN,
       0,
-    ];
+      NIL,
+      NIL,
+      END_OF_CHAIN,
+      0,
+    ]);
   const length = size * NODE_STRIDE;
   if (length <= FREE_NODES.length) return FREE_NODES.slice(0, length);
   checkRoomForSlots(length);
@@ -98,10 +109,10 @@ export function newNodes(size: number): Slot[] {
  * @throws RangeError if the heap is too full
  */
 export function newArray(size: number): Slot[] {
-  if (size === 1) return [NIL, NIL];
-  if (size === 2) return [NIL, NIL, NIL];
-  if (size === 3) return [NIL, NIL, NIL, NIL];
-  if (size === 4) return [NIL, NIL, NIL, NIL, NIL];
+  if (size === 1) return toSlots([null, NIL]);
+  if (size === 2) return toSlots([null, NIL, NIL]);
+  if (size === 3) return toSlots([null, NIL, NIL, NIL]);
+  if (size === 4) return toSlots([null, NIL, NIL, NIL, NIL]);
   if (size < NILS.length) return NILS.slice(0, size + 1);
   checkRoomForSlots(size);
   return extendWithPattern([], NILS, size + 1);
