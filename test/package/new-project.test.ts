@@ -87,7 +87,7 @@ it('compiles with declarations, and with the checks of its libraries', async () 
   await runTool(PROJECT, tool('tidelock/dist/cli.js'), 'bundle', 'src', '--declarations');
   const forStripping =
     '--erasableSyntaxOnly --allowImportingTsExtensions --allowArbitraryExtensions --types node';
-  const flags = `${forStripping} --skipLibCheck false --declaration --emitDeclarationOnly --outDir node_modules/.types`;
+  const flags = `${forStripping} --skipLibCheck false --declaration --emitDeclarationOnly --rootDir src --outDir node_modules/.types`;
   expect(await runTool(PROJECT, TSC, ...flags.split(' '))).toBe('');
 });
 

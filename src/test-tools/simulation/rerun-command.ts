@@ -1,5 +1,4 @@
 /** Builds the command that runs a test file again, with the test runner and the Node flags of this process. */
-import { constants } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { quoteForSh, quoteShellWord } from '../../base/shell-word.ts';
@@ -18,7 +17,7 @@ const TEST_FLAG_PATTERN = /^--test-(name-pattern|skip-pattern|only|force-exit|gl
 
 /** Flags that watch, inspect, measure or tune a run, or that replace its file. */
 const OMITTED_FLAG_PATTERN =
-  /^--(test\b|watch|inspect|report-|trace-event|heap|cpu-prof|secure-heap|use-largepages|v8-pool-size|node-snapshot|eval|print|experimental-test-coverage)/;
+  /^--(test\b|watch|inspect|report-|trace-event|heap|cpu-prof|secure-heap|use-largepages|v8-pool-size|node-snapshot|tls-cipher-list|eval|print|experimental-test-coverage)/;
 
 /** `node --test` also passes its children the options that nobody has set. */
 const DEFAULT_FLAGS: readonly string[] = [
@@ -26,7 +25,6 @@ const DEFAULT_FLAGS: readonly string[] = [
   '--stack-trace-limit=10',
   '--max-http-header-size=16384',
   '--network-family-autoselection-attempt-timeout=500',
-  `--tls-cipher-list=${constants.defaultCoreCipherList}`,
 ];
 
 /** Matches the guard and its rule, which only apply to one run. */
