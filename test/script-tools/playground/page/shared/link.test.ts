@@ -36,6 +36,19 @@ describe('a playground share link', () => {
     });
   });
 
+  it('that tidelock 0.17 wrote with data still opens', async () => {
+    const link =
+      '#2.q1YqTi7KLChRslLKyU9OzFFIVLBVKEpNySzWA_JyNNTdXUPUdRS8XSODow1jNWPykOWCXX1cnUHSBkAJiPYkgtpLSovyFFBNQVKiA3SAnp5CElCpko5SWmlecklmfp5fYm4q0IVAkezUymIgKxvITCxKL4YIpiSWJEJYxalFZalFEHZefrkvUIGhuaWlqbGhsYWJmYUJRG1xKtC_1VCzoquV8iDGgwwtSKzMyU9MAfJiSg2AAEwa5-ekxORBBA7Ptzs06fCuwwtBXMO0wx2HZwC1lZTkgOwyqI1FOBrkOJiu2EOzY2IcwOy0-kOLDs9Sqq0FAA';
+    expect(await decodeLink(link, SERVERS)).toEqual({
+      state: expect.objectContaining({
+        keys: 'k',
+        dataset: expect.objectContaining({
+          keys: [{ name: 'k', payload: expect.stringContaining('old'), ttlMs: 0 }],
+        }),
+      }),
+    });
+  });
+
   it('can contain data, and says so if the sender left it out', async () => {
     const dataset = { keys: [{ name: 'a', payload: '\0\xff', ttlMs: 5 }], functions: '' };
     const link = await encodeLink({ ...SAVED, dataset });
