@@ -13,8 +13,8 @@ import { loadBuiltIn } from './built-in.ts';
 import { withoutChildHooks } from './child-hook.ts';
 
 export const FIRST_EPHEMERAL_PORT = 32_768;
-/** The state of a listener in `/proc/net/tcp`. */
-const TCP_LISTEN_STATE = '0A';
+/** The row of a listener in `/proc/net/tcp`, with its port and inode. A busy machine has thousands of other rows. */
+const TCP_LISTENER_PATTERN = /:(\w{4}) \w+:0000 0A(?: +\S+){5} +(\d+)/g;
 /** The flags of a listener in `/proc/net/unix`. */
 const UNIX_ACCEPT_FLAGS = '00010000';
 /** The peer of a listener in netstat's table: `*.*` on macOS, `0.0.0.0:0` on Windows, and `:::*` on Linux. */
@@ -61,9 +61,8 @@ export function readProgramOutput(program: string, args: readonly string[]): str
 function readTcpListeners(): readonly { readonly port: number; readonly inode: string }[] | undefined {
   const tcp = readProcTable('tcp');
   if (tcp === undefined) return undefined;
-  return splitTable(`${tcp}${readProcTable('tcp6') ?? ''}`)
-    .filter((row) => row[3] === TCP_LISTEN_STATE)
-    .map((row) => ({ port: Number.parseInt(row[1]!.slice(-4), 16), inode: row[9] ?? '' }));
+  const rows = `${tcp}${readProcTable('tcp6') ?? ''}`.matchAll(TCP_LISTENER_PATTERN);
+  return Array.from(rows, ([, port = '', inode = '']) => ({ port: Number.parseInt(port, 16), inode }));
 }
 
 function readProcTable(name: string): string | undefined {
