@@ -119,7 +119,11 @@ describe("explore in a user's test", () => {
   });
 
   it.each([
-    ['vitest', 'race.test.mjs', "import { it } from 'vitest'; import { explore } from 'tidelock/race';"],
+    [
+      'vitest',
+      'found-race.test.mjs',
+      "import { it } from 'vitest'; import { explore } from 'tidelock/race';",
+    ],
     [
       'node:test',
       'race.node.mjs',
@@ -130,7 +134,7 @@ describe("explore in a user's test", () => {
       'race.node.cjs',
       "const { it } = require('node:test'); const { explore } = require('tidelock/race');",
     ],
-    ['Jest', 'race.test.js', "const { explore } = require('tidelock/race');"],
+    ['Jest', 'found-race.test.js', "const { explore } = require('tidelock/race');"],
   ])('finds a race condition when run under %s (test file %s)', async (runner, name, head) => {
     const file = write(name, race(head));
     const words: Readonly<Record<string, readonly string[]>> = {
