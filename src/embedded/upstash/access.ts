@@ -9,8 +9,6 @@ import type { Core } from '../core/core.ts';
 import { RestError } from './limit.ts';
 import { splitTarget } from './request.ts';
 
-export { isLoopback };
-
 /** Returns a function that checks a request, and throws a RestError if access is denied. */
 export function createAccessCheck(core: Core, token: string | undefined): (request: IncomingMessage) => void {
   return (request) => {

@@ -2,9 +2,10 @@
  * Connects `@upstash/redis` and `@vercel/kv` to the embedded test servers. This module is loaded only in projects that
  * use one of those SDKs.
  */
+
+import { isLoopback } from '../../base/input/loopback.ts';
 import { RealWorld } from '../../base/world.ts';
 import type { ListenOptions } from '../../embedded/network/server.ts';
-import { isLoopback } from '../../embedded/upstash/access.ts';
 import { upstashUrls, upstashVariables } from '../../embedded/upstash/environment.ts';
 import { interceptFetch } from '../intercept/fetch-hook.ts';
 
