@@ -12,7 +12,7 @@ import { createTemporaryDirectory } from './support/temporary-directory.ts';
 const MAX_HEAP_MB = 192;
 /** Each case needs about a second. Unlike a timeout, this cap doesn't depend on the machine's load. */
 const MAX_CPU_SECONDS = 20;
-const MANUAL = readProjectFile('docs/reference/limits.md');
+const MANUAL = readProjectFile('docs/script-tools/limits.md') + readProjectFile('docs/embedded/limits.md');
 const CYCLE = 'local node = { 1 } node[2] = node return node';
 
 type Files = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
-/** Reads the table of contents, docs/README.md. It is the only source of the sidebar. */
+/** Reads the table of contents, docs/README.md, and the index of each manual that it links to. They are the only source of the sidebar. */
 import { readFileSync } from 'node:fs';
-import { resolveLink } from './link.ts';
+import { linksOf, resolveLink } from './link.ts';
 
 export interface Entry {
   readonly group: string;
@@ -13,18 +13,23 @@ export interface Entry {
 
 export const CONTENTS_PAGE = 'docs/README.md';
 
-/** Parses `## Group` headings, each followed by bullets of the form `- [Title](path.md): description`. */
+const read = (page: string): string => readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
+
+/** Each manual is a group, under its index's title. It ends with the index itself. */
 export function readContents(): readonly Entry[] {
-  const markdown = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
-  const [, ...groups] = markdown.split(/^## /m);
-  return groups.flatMap((text) =>
-    [...text.matchAll(/^- \[(.+?)\]\((.+?)\):? *(.*)$/gm)].map(
-      ([, title = '', target = '', description = '']) => ({
-        group: text.slice(0, text.indexOf('\n')).trim(),
-        title,
-        path: resolveLink(target, CONTENTS_PAGE).path,
-        description,
-      }),
-    ),
+  const indexes = linksOf(read(CONTENTS_PAGE), CONTENTS_PAGE)
+    .map(({ path }) => path)
+    .filter((path) => /^docs\/[^/]+\/README\.md$/.test(path));
+  const manuals = indexes.flatMap((path) => {
+    const group = /(?<=^# ).*/.exec(read(path))?.[0] ?? '';
+    return [...readEntries(path, group), { group, title: 'All pages', path, description: '' }];
+  });
+  return [...manuals, ...readEntries(CONTENTS_PAGE, 'General')];
+}
+
+/** Parses bullets of the form `- [Title](path.md): description`. */
+function readEntries(page: string, group: string): readonly Entry[] {
+  return [...read(page).matchAll(/^- \[(.+?)\]\((.+?)\):? *(.*)$/gm)].map(
+    ([, title = '', target = '', description = '']) => ({ group, title, path: resolveLink(target, page).path, description }),
   );
 }

@@ -5,7 +5,7 @@
  * that is defined outside them.
  */
 import type { Options, SearchOptions } from 'minisearch';
-import { CONTENTS_PAGE, readContents } from './contents.ts';
+import { readContents } from './contents.ts';
 
 export interface Section {
   readonly anchor: string;
@@ -124,7 +124,7 @@ const HEADING = /<h([1-6]) id="([^"]*)"[^>]*>(.*?)<a class="header-anchor".*?<\/
 
 /** Splits a rendered page at its headings. The first section gets the page's entry in the table of contents, and the others its group. */
 export function splitIntoSections(path: string, html: string): Section[] {
-  if (path.endsWith(`/${CONTENTS_PAGE}`)) return [];
+  if (/\/stage\/docs\/(?:[^/]+\/)?README\.md$/.test(path)) return [];
   const entry = readContents().find((each) => path.endsWith(`/stage/${each.path}`));
   const summary = entry ? `<header>${entry.group}. ${entry.title}: ${entry.description}</header>` : '';
   const [, ...pieces] = html

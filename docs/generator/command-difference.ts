@@ -1,7 +1,7 @@
 /** The hand-written parts of docs/embedded/commands.md: the introduction, and the ways in which commands differ from Redis. */
 
 export const INTRODUCTION = `tidelock supports every command of Redis 7.0, and the newer Redis and Valkey commands listed below. All of them are available
-by default. To get only the commands of one server version, set [\`compat\`](compatibility.md). To see a command's syntax, run
+by default. To get only the commands of one server version, set [\`compat\`](guide.md#match-your-production-version). To see a command's syntax, run
 \`COMMAND DOCS\` with its name.
 
 Commands from Redis modules aren't supported, except for [JSON](json.md) and vector sets. That excludes RediSearch (\`FT.*\`),
@@ -26,7 +26,7 @@ export const DIFFERENCES: Readonly<Record<string, string>> = {
   command:
     'Command descriptions and `HELP` texts are worded differently. Arguments keep their Redis 7.0 names, whatever `compat` is set to.',
   config:
-    'Some settings [are accepted but have no effect](cli.md#settings). `key-load-delay` and `rdb-key-save-delay` add no delay.',
+    'Some settings [are accepted but have no effect](../reference/server-settings.md). `key-load-delay` and `rdb-key-save-delay` add no delay.',
   debug:
     "By default, only allowed from this machine (`enable-debug-command local`). `DEBUG HELP` lists the supported subcommands. `DEBUG OBJECT` doesn't report an address or a serialized length. `QUICKLIST-PACKED-THRESHOLD` and `REPLYBUFFER` are accepted but do nothing. A script can't run another script, even with `SET-DISABLE-DENY-SCRIPTS`. `CONFIG-REWRITE-FORCE-ALL` writes the same file as `CONFIG REWRITE`.",
   info: "Fork and allocator statistics aren't available. Command timings are sampled: tidelock times the first 16 calls of a command, and then one call in 128. `errorstats` lists up to 128 error codes from scripts, and counts any others as `ERRORSTATS_OVERFLOW`.",

@@ -312,7 +312,7 @@ It doesn't check that the \`EXPIRE\` is reached, can't see one outside the scrip
     good: "return redis.call('SCAN', ARGV[2], 'MATCH', ARGV[1])",
   },
   'unfamiliar-command': {
-    why: "The linter can't check the call: the name may belong to a module, or your `target` is [newer than the versions that tidelock was tested against](../embedded/compatibility.md#newer-servers). If your server has the command, silence the warning. This rule doesn't report module commands with a dot in their name, such as `BF.ADD`.",
+    why: "The linter can't check the call: the name may belong to a module, or your `target` is [newer than the versions that tidelock was tested against](../embedded/differences.md#newer-servers). If your server has the command, silence the warning. This rule doesn't report module commands with a dot in their name, such as `BF.ADD`.",
     bad: "return redis.call('THROTTLE', KEYS[1], 10)",
     good: "return redis.call('THROTTLE', KEYS[1], 10) -- tidelock: ignore unfamiliar-command",
   },

@@ -6,18 +6,18 @@ import { readProjectFile } from '../support/project-files.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 
-/** Returns the numbers that the groups of a pattern capture in the guide to locks. */
-function readLockNumbers(pattern: RegExp): number[] {
-  const match = pattern.exec(readProjectFile('docs/locks/locks.md'));
-  if (match === null) throw new Error(`docs/locks/locks.md no longer matches ${pattern}`);
+/** Returns the numbers that the groups of a pattern capture in a page about locks. */
+function readLockNumbers(pattern: RegExp, page = 'docs/locks/limits.md'): number[] {
+  const match = pattern.exec(readProjectFile(page));
+  if (match === null) throw new Error(`${page} no longer matches ${pattern}`);
   return match.slice(1).map((text) => Number(text.replaceAll(',', '')));
 }
 
 const createLocks = (engine = new Engine({ clock: 'manual' })) => new Redlock([engine]);
 
-it('each sample in the Lua-to-Redis conversion table of scripting.md returns the documented reply', () => {
+it('each sample in the Lua-to-Redis conversion table of the guide returns the documented reply', () => {
   const rows = [
-    ...readProjectFile('docs/script-tools/scripting.md').matchAll(/^\| `(return .+?)` \| `(.+?)` \|/gm),
+    ...readProjectFile('docs/script-tools/guide.md').matchAll(/^\| `(return .+?)` \| `(.+?)` \|/gm),
   ];
   expect(rows).not.toEqual([]);
   const engine = new Engine();
@@ -29,11 +29,11 @@ it('each sample in the Lua-to-Redis conversion table of scripting.md returns the
 it('a lock has the documented default TTL', async () => {
   const engine = new Engine({ clock: 'manual' });
   await createLocks(engine).acquire('job');
-  expect([engine.call('PTTL', 'lock:{job}')]).toEqual(readLockNumbers(/^\| `ttlMs` \| ([\d,]+) /m));
+  expect([engine.call('PTTL', 'lock:{job}')]).toEqual(readLockNumbers(/^\| `ttlMs` \| ([\d,]+) /m, 'docs/locks/guide.md'));
 });
 
 it('a TTL must be within the documented range', async () => {
-  const [minMs = 0, maxDays = 0] = readLockNumbers(/From (\d+) ms to (\d+) days/);
+  const [minMs = 0, maxDays = 0] = readLockNumbers(/from (\d+) ms to (\d+) days/);
   for (const ttlMs of [minMs, maxDays * DAY_MS])
     expect((await createLocks().acquire('job', ttlMs)).isHeld).toBe(true);
   for (const ttlMs of [minMs - 1, maxDays * DAY_MS + 1])

@@ -63,7 +63,7 @@ it('the manual describes every guarantee with the same wording as the reports', 
     ...CHECKERS,
     { guarantee: 'linearizable', description: LINEARIZABILITY_DESCRIPTION },
   ])
-    expect(readProjectFile('docs/reference/lab-limits.md')).toContain(
+    expect(readProjectFile('docs/reference/lab-details.md')).toContain(
       `| \`${guarantee}\` | ${description} |`,
     );
 });

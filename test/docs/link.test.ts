@@ -55,7 +55,7 @@ it.each(['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...CODE_
 
 it('detects a missing file and a missing heading, and ignores links in code', () => {
   const markdown =
-    '[a](gone.md) [b](README.md#gone) [c](README.md#reference) `[d](code.md)`\n```\n[e](code.md)\n```';
+    '[a](gone.md) [b](README.md#gone) [c](README.md#manual) `[d](code.md)`\n```\n[e](code.md)\n```';
   const dead = linksOf(markdown, 'docs/page.md').filter(isDead);
   expect(dead.map(({ target }) => target)).toEqual(['gone.md', 'README.md#gone']);
 });

@@ -8,7 +8,7 @@ import { run } from './run.ts';
 
 it('a route of Next.js, built with Turbopack, runs imported Lua scripts', async () => {
   const directory = join(inject('directory'), 'next');
-  const manual = readProjectFile('docs/script-tools/typed-scripts.md');
+  const manual = readProjectFile('docs/script-tools/bundling.md');
   const [config = ''] = /(?<=```js\n)\/\/ next\.config\.mjs.*?(?=```)/s.exec(manual) ?? [];
   writeLuaProject(directory, {
     'package.json': '{ "private": true, "type": "module" }',

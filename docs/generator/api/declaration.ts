@@ -242,7 +242,7 @@ function tagTexts(comment: Comment | undefined, tag: `@${string}`): readonly str
   return (comment?.getTags(tag) ?? []).map(({ content }) => partsText(content));
 }
 
-/** Doc comments name pages of the manual by their path, such as docs/locks/locks.md. Those paths become links. */
+/** Doc comments name pages of the manual by their path, such as docs/locks/guide.md. Those paths become links. */
 function partsText(parts: readonly CommentDisplayPart[]): string {
   const texts = parts.map(({ kind, text }) => {
     if (kind === 'inline-tag') return code(text.trim());

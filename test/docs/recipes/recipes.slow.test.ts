@@ -154,8 +154,8 @@ const RECIPES: Readonly<Record<string, Recipe>> = {
     check: ({ pods, runs }) =>
       expect(pods.map((pod) => runs.find((run) => run.pod === pod)?.state)).toEqual(['done', 'done']),
   },
-  'docs/locks/lock-errors.md': {
-    build: upTo('console.log', "() => checkOut('42')"),
+  'docs/locks/guide.md#handle-errors': {
+    build: (samples) => upTo('console.log', "() => checkOut('42')")(samples.filter((sample) => sample.includes('checkOut'))),
     workMs: 15_000,
     isRequest: true,
     check: (deployment, event) => {

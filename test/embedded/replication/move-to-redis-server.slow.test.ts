@@ -1,4 +1,4 @@
-/** Migrates a service from an in-process engine to redis-server, as described in docs/embedded/replication.md. */
+/** Migrates a service from an in-process engine to redis-server, as described in docs/embedded/guide.md. */
 import { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
 import { oracleAvailable } from '../../support/redis/oracle.ts';

@@ -1,4 +1,4 @@
-/** The limits of JSON documents and paths. docs/embedded/json.md lists them. */
+/** The limits of JSON documents and paths. docs/embedded/limits.md lists them. */
 import { OUT_OF_MEMORY } from '../../../base/error-reply.ts';
 import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
 import { ErrorReply } from '../../../base/reply.ts';

@@ -18,7 +18,7 @@ it.each([
     false,
   ],
 ])('an unrelated reentrant job %s', async (_, sample, wrap, enters) => {
-  expect(readProjectFile('docs/locks/lock-kinds.md').includes(sample)).toBe(!enters);
+  expect(readProjectFile('docs/locks/guide.md').includes(sample)).toBe(!enters);
   const locks = new Redlock([new Engine({ clock: 'manual' })]);
   const queue = new PQueue({ concurrency: 1 });
   const [started, sent, checked] = [new Latch(), new Latch(), new Latch()];

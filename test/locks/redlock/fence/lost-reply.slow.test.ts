@@ -45,7 +45,7 @@ describe.skipIf(!oracleAvailable)('after a lost reply (needs redis-server)', () 
 
   it("the manual's idempotent script debits once, where a plain one debits twice", async () => {
     const [, source = ''] =
-      /```lua\n(.*?)```/s.exec(readProjectFile('docs/script-tools/scripts-in-production.md')) ?? [];
+      /```lua\n(-- debit-once.*?)```/s.exec(readProjectFile('docs/script-tools/guide.md')) ?? [];
     const redis = new Redis(proxy.port);
     onTestFinished(() => redis.disconnect());
     const debit = async (lua: string) => {

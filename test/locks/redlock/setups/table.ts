@@ -158,7 +158,7 @@ export const NEEDS_WITNESS: readonly Pattern[] = [
 
 /**
  * The longest pause in granting new locks once the server is back. The first row that matches applies, and other
- * combinations have none. `grace` is 10 s or `maxTtlMs`, and `failover` is 15 s more. docs/reference/grace-period.md lists the same limits.
+ * combinations have none. `grace` is 10 s or `maxTtlMs`, and `failover` is 15 s more. docs/locks/limits.md lists the same limits.
  */
 const PAUSES: readonly (readonly [Pattern, 'none' | 'grace' | 'failover'])[] = [
   [{ option: ['restart: nothing', 'tolerate'] }, 'none'],

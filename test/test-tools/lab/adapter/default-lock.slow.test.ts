@@ -11,7 +11,7 @@ import { SPACE } from '../../../../src/test-tools/lab/search/space.ts';
 import { seedsUpTo } from '../../../support/lab/seeds.ts';
 
 const pool = new EnginePool();
-/** The locks assume that nobody runs FLUSHALL under a held lock (docs/locks/lock-safety.md). */
+/** The locks assume that nobody runs FLUSHALL under a held lock (docs/locks/limits.md). */
 const faults = SPACE.faults.filter((kind) => kind !== 'flush');
 const randomPlanOf = planner(fc, { instances: [1], faults, assume: { dataLoss: 1 } });
 
