@@ -17,6 +17,8 @@ const EXEMPT_PROPERTIES = new Set([
   ...['isPacked', 'encoding', 'matrix'],
   // Statistics, which a harmless poll or retry changes.
   ...['seenAtMs', 'activeAtMs', 'deliveredAtMs', 'duplicateCount'],
+  // Redis only estimates this from a group's position, and loses count after some deletions.
+  'entriesRead',
 ]);
 
 /** Returns one sorted line for each property, such as `groups.mail.consumers.ada.pending.1-0.deliveryCount: 2`. */
