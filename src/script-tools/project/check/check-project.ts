@@ -129,8 +129,9 @@ export async function checkProject(
     );
     return checkFiles(files, { linters, language, readEditorText, stdin, enclosingProject });
   };
+  const selected = [...inMemory, ...onDisk];
   const checked = await checkWithNamedScripts(
-    [...inMemory, ...onDisk, ...findImportedLuaFiles(onDisk)],
+    [...selected, ...findImportedLuaFiles(selected, readEditorText)],
     paths,
     check,
   );

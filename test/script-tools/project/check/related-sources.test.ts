@@ -320,3 +320,21 @@ it("reports a script once if it is imported through a link, and leaves an instal
   });
   expect((await lintProject()).diagnostics.map(({ file }) => file)).toEqual(['pkg/take/own.lua']);
 });
+
+describe('a broken script behind a link', () => {
+  const [SHARED, APP] = ['linked/shared.lua', 'src/app.ts'];
+  const BROKEN = "return redis.call('SETT', KEYS[1])";
+  const IMPORT = `import take from '../${SHARED}';`;
+
+  it.each<[string, string, string[], Files, string[]]>([
+    ['is skipped if its import is commented out', `// ${IMPORT}`, ['.'], {}, []],
+    ["is skipped if the editor's text no longer imports it", IMPORT, ['.'], { [APP]: '' }, []],
+    ["is checked if only the editor's text imports it", '', [APP], { [APP]: IMPORT }, [SHARED]],
+    ['is checked beside an unsaved script', IMPORT, [APP, 'new.lua'], { 'new.lua': 'return 1' }, [SHARED]],
+    ['is checked if a template reads it', `\`\${read('../${SHARED}')}\``, ['.'], {}, [SHARED]],
+  ])('%s', async (_, source, paths, contents, expected) => {
+    createProject({ '.store/shared.lua': BROKEN, [APP]: source });
+    const { diagnostics } = await lintProject(paths, { contents });
+    expect(diagnostics.map(({ file }) => file)).toEqual(expected);
+  });
+});
