@@ -14,8 +14,11 @@ import type { Adapter } from './option.ts';
 
 /** The errors with which the server rolls back: a deadlock, and a conflict under the snapshot isolation of MariaDB 11.6.2 and later. */
 const CONFLICT_ERROR_NUMBERS = [1_213, 1_020];
-/** A `COMMIT` also rolls back if it times out behind a backup's lock, if the server has become read-only, or if Group Replication rejects it. */
-const REFUSED_COMMIT_ERROR_NUMBERS = [1_213, 1_020, 1_205, 1_290, 3_101];
+/**
+ * A `COMMIT` also rolls back if it times out behind a backup's lock, or if the server has become read-only. Group Replication's 3101
+ * proves nothing: a member that leaves its group also returns it for transactions that it has already sent to the others.
+ */
+const REFUSED_COMMIT_ERROR_NUMBERS = [1_213, 1_020, 1_205, 1_290];
 /** The outage that failed the commit may also block the question about it. */
 const OUTCOME_TIMEOUT_MS = 5_000;
 
