@@ -32,18 +32,28 @@ export function overflowArg(text: ByteString): Overflow {
   throw INVALID_OVERFLOW;
 }
 
+/** Fields are read and written in words of this size, because a BigInt is slow to shift by a variable count. */
+const WORD_BITS = 32;
+const LOW_WORD: FieldType = { signed: false, bitCount: WORD_BITS };
+
 /** Reads the integer at a bit offset. `byteAt` must return 0 past the end of the string. */
 export function readField(
   byteAt: (position: number) => number,
   offset: number,
   { signed, bitCount }: FieldType,
 ): bigint {
-  const first = Math.floor(offset / 8);
-  const last = Math.floor((offset + bitCount - 1) / 8);
-  let window = 0n;
-  for (let position = first; position <= last; position++) window = (window << 8n) | BigInt(byteAt(position));
-  const raw = window >> BigInt(8 * (last + 1) - (offset + bitCount));
-  return signed ? BigInt.asIntN(bitCount, raw) : BigInt.asUintN(bitCount, raw);
+  if (bitCount > WORD_BITS) {
+    const highCount = bitCount - WORD_BITS;
+    const high = readField(byteAt, offset, { signed, bitCount: highCount });
+    return (high << 32n) | readField(byteAt, offset + highCount, LOW_WORD);
+  }
+  const end = offset + bitCount;
+  let window = 0;
+  for (let position = Math.floor(offset / 8); position * 8 < end; position++)
+    window = window * 256 + byteAt(position);
+  const unused = WORD_BITS - bitCount;
+  const word = (window / (1 << (-end & 7))) << unused;
+  return BigInt(signed ? word >> unused : word >>> unused);
 }
 
 /** A value whose bytes can be read and written one by one. */
@@ -54,16 +64,18 @@ export interface FieldStore {
 
 /** Writes the low bits of a number at a bit offset. */
 export function writeField(store: FieldStore, offset: number, bits: number, value: bigint): void {
-  const first = Math.floor(offset / 8);
-  const last = Math.floor((offset + bits - 1) / 8);
-  const shift = BigInt(8 * (last + 1) - (offset + bits));
-  let mask = ((1n << BigInt(bits)) - 1n) << shift;
-  let window = BigInt.asUintN(bits, value) << shift;
-  for (let position = last; position >= first; position--) {
-    const kept = store.byteAt(position) & ~Number(mask & 0xffn);
-    store.setByte(position, kept | Number(window & 0xffn));
-    mask >>= 8n;
-    window >>= 8n;
+  const highCount = Math.max(0, bits - WORD_BITS);
+  if (highCount > 0) writeField(store, offset, highCount, value >> 32n);
+  let word = Number(BigInt.asIntN(32, value));
+  // Each round replaces the field's last bits in one byte.
+  for (let end = offset + bits; end > offset + highCount;) {
+    const position = Math.floor((end - 1) / 8);
+    const shift = -end & 7;
+    const count = Math.min(8 - shift, end - offset - highCount);
+    const mask = ((1 << count) - 1) << shift;
+    store.setByte(position, (store.byteAt(position) & ~mask) | ((word << shift) & mask));
+    word >>= count;
+    end -= count;
   }
 }
 
