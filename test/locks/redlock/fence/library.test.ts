@@ -107,6 +107,11 @@ it('commits, rolls back and confirms reads with PGlite', async () => {
   );
   await expect(unawaited).rejects.toMatchObject({ code: '25P02' });
 
+  // Prisma 8 creates these columns from the manual's model.
+  await db.exec('CREATE TABLE texts (entered int8, entry text, name text PRIMARY KEY, token int8)');
+  const onTexts = redlock.pgliteFence(db, { table: 'texts' });
+  expect(await onTexts.using(locks, ['a', 'b'], (entry) => entry.transaction(() => 7))).toBe(7);
+
   const overtaken = fence.using(locks, 'a', () => db.exec("UPDATE marks SET entry = 'later'"));
   await expect(overtaken).rejects.toBeInstanceOf(redlock.StaleToken);
 });

@@ -77,7 +77,8 @@ export function kyselyFence(db: unknown, options: KyselyFenceOptions): unknown {
   return new TransactionFence<Queryable, IsolationOptions>({
     ...settings,
     ...(seal && { seal: seal.apply }),
-    endsWithCommit: () => true,
+    // Kysely awaits its `log` callback after the commit, so rely on mysql2's record of the statement that has failed.
+    endsWithCommit: (_, error) => Object(error).sql === 'commit',
     query: (sql, tx = kysely) => send(tx, sql),
     transaction(work, txOptions) {
       const level = parseIsolationLevel(txOptions);

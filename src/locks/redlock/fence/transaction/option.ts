@@ -62,7 +62,7 @@ export interface Adapter<Tx, TxOptions = never> extends TransactionFenceOptions<
   /** For MySQL: keeps statements from writing once this transaction has ended. `transaction` undoes it. */
   readonly seal?: (send: (sql: string) => unknown) => Promise<unknown>;
   /** For MySQL: whether no code of the application runs after this transaction's `COMMIT`, so that a server's error is its reply. */
-  readonly endsWithCommit?: (tx: Tx) => boolean;
+  readonly endsWithCommit?: (tx: Tx, error: unknown) => boolean;
 }
 
 export const DEFAULT_TABLE = 'tidelock_fences';

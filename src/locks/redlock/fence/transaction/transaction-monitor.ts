@@ -106,7 +106,7 @@ function createMysqlMonitor<Tx>(
     hasEndedBefore: async (error, tx) =>
       !hasErrorNumber(error, CONFLICT_ERROR_NUMBERS) && !(await isOpen(tx)) && accepts(COMMON_SQL.ping, tx),
     isRolledBack: (_, error, tx) =>
-      hasErrorNumber(error, REFUSED_COMMIT_ERROR_NUMBERS) && endsWithCommit?.(tx) === true,
+      hasErrorNumber(error, REFUSED_COMMIT_ERROR_NUMBERS) && endsWithCommit?.(tx, error) === true,
   };
 }
 
