@@ -1,7 +1,8 @@
 /** Edits the environment of child processes and worker threads, even of those that are given their own `env`. */
+import type { ChildProcess, SpawnOptions, spawn } from 'node:child_process';
 import { promisify } from 'node:util';
 import { mainGlobal, oncePerProcess } from '../../intercept/base/realm.ts';
-import { patchBuiltIn } from './built-in.ts';
+import { loadBuiltIn, patchBuiltIn } from './built-in.ts';
 
 export interface Child {
   readonly nodeOptions: string;
@@ -54,7 +55,9 @@ const START_FUNCTIONS = [
   'execFileSync',
 ] as const;
 
-const hooks = oncePerProcess('child hooks', () => ({ arePaused: false }));
+const hooks = oncePerProcess('child hooks', (): { arePaused: boolean; originalSpawn?: typeof spawn } => ({
+  arePaused: false,
+}));
 
 export function hookChildren(edit: Edit): void {
   hookChildProcesses(edit);
@@ -72,6 +75,16 @@ export function withoutChildHooks<Result>(start: () => Result): Result {
   }
 }
 
+/** Starts a program for the guard, without calling a spy or a mock that a test has put on `spawn`. */
+export function spawnUnobserved(
+  program: string,
+  args: readonly string[],
+  options: SpawnOptions,
+): ChildProcess {
+  const start = hooks.originalSpawn ?? loadBuiltIn('child_process').spawn;
+  return withoutChildHooks(() => start(program, args, options));
+}
+
 function hookChildProcesses(edit: Edit): void {
   const wrap = (start: Start, name: StartName): Start => {
     const promisified = start[promisify.custom];
@@ -82,6 +95,7 @@ function hookChildProcesses(edit: Edit): void {
     });
   };
   patchBuiltIn('child_process', (childProcess) => {
+    hooks.originalSpawn ??= childProcess.spawn;
     for (const name of START_FUNCTIONS)
       Reflect.set(childProcess, name, wrap(childProcess[name] as Start, name));
   });

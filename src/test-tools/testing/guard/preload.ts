@@ -3,6 +3,8 @@
 import { guardProcess } from './guard.ts';
 import { isCliCallAllowed } from './redis-cli.ts';
 
+// The wrappers (wrappers.ts) have found Node, so a child's search starts from the beginning.
+delete process.env.TIDELOCK_TRIED;
 guardProcess(__filename);
 
 // The wrapper of redis-cli runs this file as a program.

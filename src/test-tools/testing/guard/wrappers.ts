@@ -9,7 +9,7 @@ import { tryOrUndefined } from '../../../base/error.ts';
 import { quoteForSh } from '../../../base/shell-word.ts';
 import { mainGlobal, oncePerProcess } from '../../intercept/base/realm.ts';
 import { loadBuiltIn } from './built-in.ts';
-import { PERMISSION_FLAGS, withoutChildHooks } from './child-hook.ts';
+import { PERMISSION_FLAGS, spawnUnobserved } from './child-hook.ts';
 import { GUARD_FILE, toInlineFlag, toRequireFlag } from './flags.ts';
 import { hashText } from './listeners.ts';
 import { formatRule, type GuardRule } from './rule.ts';
@@ -27,17 +27,22 @@ const directories = oncePerProcess('guard wrappers', () => new Set<string>());
 export function addWrappers(path: string, file: string, rule: GuardRule): string {
   const others = path.split(':').filter((entry) => !basename(entry).startsWith(DIRECTORY_PREFIX));
   // A script may test whether a program is installed.
-  const programs = CLI_PROGRAMS.filter((name) => others.some((entry) => existsSync(join(entry, name))));
+  const programs = ['node', ...CLI_PROGRAMS].filter((name) =>
+    others.some((entry) => existsSync(join(entry, name))),
+  );
+  if (programs.length === 0) return path;
   const prefix = `${DIRECTORY_PREFIX}${hashText([file, ...programs, ...formatRule(rule)].join())}-`;
   const known = [...(mainGlobal.process.env.PATH ?? '').split(':'), ...directories];
   try {
     let directory = known.find((entry) => basename(entry).startsWith(prefix) && existsSync(entry));
     if (directory === undefined) {
       directory = createTemporaryDirectory(prefix);
-      writeNodeWrapper(directory, [toRequireFlag(file), ...formatRule(rule)], inlineIfRestricted(file));
+      if (programs.includes('node'))
+        writeNodeWrapper(directory, [toRequireFlag(file), ...formatRule(rule)], inlineIfRestricted(file));
+      const clients = programs.filter((name) => name !== 'node');
       // Yarn keeps packages in archives, which Node can't read by itself.
-      if (programs.length > 0) writeFileSync(join(directory, GUARD_FILE), readFileSync(file));
-      for (const program of programs) writeCliWrapper(directory, program, rule);
+      if (clients.length > 0) writeFileSync(join(directory, GUARD_FILE), readFileSync(file));
+      for (const program of clients) writeCliWrapper(directory, program, rule);
       directories.add(directory);
     }
     return [directory, ...others].join(':');
@@ -60,16 +65,17 @@ export function writeNodeWrapper(directory: string, flags: readonly string[], la
   case " $NODE_OPTIONS " in *" $tidelock_flag "*) ;; *) export NODE_OPTIONS="$NODE_OPTIONS $tidelock_flag" ;; esac
 done
 ${lastStep}
-tidelock_node=$(${findNext('node', directory)}) || tidelock_node=${node}
-[ "$tidelock_node" = "$0" ] && tidelock_node=${node}
-exec "$tidelock_node" "$@"`;
+${runNext('node', directory)}
+exec ${node} "$@"`;
   writeScript(join(directory, 'node'), script);
 }
 
 function writeCliWrapper(directory: string, program: string, rule: GuardRule): void {
   const check = [mainGlobal.process.execPath, join(directory, GUARD_FILE)].map(quoteForSh).join(' ');
-  const script = `NODE_OPTIONS= NODE_V8_COVERAGE= TIDELOCK_GUARD=${quoteForSh(formatRule(rule).join(' '))} ${check} "$@" </dev/null &&
-  exec "$(${findNext(program, directory)})" "$@"`;
+  const script = `NODE_OPTIONS= NODE_V8_COVERAGE= TIDELOCK_GUARD=${quoteForSh(formatRule(rule).join(' '))} ${check} "$@" </dev/null || exit
+${runNext(program, directory)}
+echo '${program}: not found' >&2
+exit 127`;
   writeScript(join(directory, program), script);
 }
 
@@ -79,9 +85,21 @@ function writeScript(path: string, script: string): void {
   writeFileSync(path, `#!${shell}\n${script}\n`, { mode: 0o755 });
 }
 
-/** Returns shell code that prints the program which a wrapper hides. */
-function findNext(program: string, directory: string): string {
-  return `PATH=\${PATH##*${quoteForSh(directory)}:}; command -v ${program}`;
+/**
+ * Returns shell code that runs the program which a wrapper hides, if there is one. That may be a link or a version manager's shim
+ * which leads back to a wrapper, so each file is only tried once. The guard clears the list when Node starts. `node --run` doesn't
+ * load the guard, so the list distinguishes its scripts.
+ */
+function runNext(program: string, directory: string): string {
+  return `tidelock_rest=\${PATH##*${quoteForSh(directory)}:}:
+while [ -n "$tidelock_rest" ]; do
+  tidelock_file=\${tidelock_rest%%:*}; tidelock_file=\${tidelock_file:-.}/${program}; tidelock_rest=\${tidelock_rest#*:}
+  tidelock_entry="<$tidelock_file $NODE_RUN_SCRIPT_NAME>"
+  case "$TIDELOCK_TRIED" in *"$tidelock_entry"*) continue ;; esac
+  [ -f "$tidelock_file" ] && [ -x "$tidelock_file" ] || continue
+  export TIDELOCK_TRIED="$TIDELOCK_TRIED$tidelock_entry"
+  exec "$tidelock_file" "$@"
+done`;
 }
 
 /** Returns shell code that does what `addGuard` does for a restricted process. */
@@ -96,14 +114,12 @@ esac`;
 function createTemporaryDirectory(prefix: string): string {
   const directory = mkdtempSync(join(loadBuiltIn('os').tmpdir(), prefix));
   mainGlobal.process.once('exit', () => tryOrUndefined(() => rmSync(directory, { recursive: true })));
-  const janitor = withoutChildHooks(() =>
-    loadBuiltIn('child_process').spawn('/bin/sh', ['-c', 'read line; rm -rf "$0"', directory], {
-      cwd: '/',
-      env: {},
-      detached: true,
-      stdio: ['pipe', 'ignore', 'ignore'],
-    }),
-  );
+  const janitor = spawnUnobserved('/bin/sh', ['-c', 'read line; rm -rf "$0"', directory], {
+    cwd: '/',
+    env: {},
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
   janitor.on('error', () => {}).unref();
   (janitor.stdin as Socket | null)?.unref?.();
   return directory;

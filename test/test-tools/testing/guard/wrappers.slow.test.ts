@@ -1,0 +1,69 @@
+/** Programs that start children under the guard, and must not notice its wrappers. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, it } from 'vitest';
+import { findGuardFile } from '../../../../src/test-tools/testing/tidelock-file.ts';
+import '../../../support/race/built-guard.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
+
+const root = createTemporaryDirectory();
+const PRELUDE = `const cp = require('node:child_process'), fs = require('node:fs'), bin = process.cwd();
+const sh = (command, PATH = process.env.PATH) =>
+  cp.spawnSync(command, { shell: true, env: { PATH }, encoding: 'utf8', timeout: 20_000 }).stdout.trim();
+const writeScript = (name, text) => fs.writeFileSync(name, '#!/bin/sh\\n' + text, { mode: 0o755 });`;
+
+/** Prints the result of some code, which runs in a guarded process and an empty directory. */
+function runGuarded(code: string): string {
+  const tools = mkdtempSync(join(root, 'tools-'));
+  symlinkSync(process.execPath, join(tools, 'node'));
+  writeFileSync(join(tools, 'redis-cli'), '#!/bin/sh\necho real', { mode: 0o755 });
+  const { stdout, stderr } = spawnSync(
+    process.execPath,
+    ['-r', findGuardFile(), '-p', `${PRELUDE}\n${code}`],
+    {
+      cwd: mkdtempSync(join(root, 'bin-')),
+      env: { PATH: `${tools}:${dirname(process.execPath)}` },
+      encoding: 'utf8',
+    },
+  );
+  return (stdout + stderr).trim();
+}
+
+it.skipIf(process.platform === 'win32').each([
+  [
+    'runs Node through a link to the wrapper',
+    `fs.symlinkSync(sh('command -v node'), 'node'); sh('node -p 1', bin)`,
+    '1',
+  ],
+  [
+    'runs Node through a shim that calls the wrapper',
+    `writeScript('node', 'exec ' + sh('command -v node') + ' "$@"');
+    sh('node -p process.env.TIDELOCK_TRIED', bin + ':' + process.env.PATH)`,
+    'undefined',
+  ],
+  [
+    'runs redis-cli through a shim that calls the wrapper',
+    `writeScript('redis-cli', 'exec ' + sh('command -v redis-cli') + ' "$@"');
+    sh('redis-cli --version', bin + ':' + process.env.PATH)`,
+    'real',
+  ],
+  [
+    'runs the same shim again in a script of node --run',
+    `writeScript('node', 'echo shim; exec ' + process.execPath + ' "$@"');
+    fs.writeFileSync('package.json', '{"scripts":{"a":"node -p 1"}}');
+    sh('node --run a', bin)`,
+    'shim\nshim\n1',
+  ],
+  ["doesn't add Node to a PATH that lacks it", `sh('command -v node || echo $PATH', '/missing')`, '/missing'],
+  [
+    "doesn't show its own process to a spy on spawn",
+    `const { spawn } = cp, programs = [];
+    cp.spawn = (...args) => (programs.push(args[0]), spawn(...args));
+    cp.spawn('/bin/sh', ['-c', ':']);
+    programs.length`,
+    '1',
+  ],
+])('%s', (_, code, expected) => {
+  expect(runGuarded(code)).toBe(expected);
+});
