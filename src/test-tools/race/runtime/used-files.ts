@@ -4,6 +4,7 @@
  * out temporary files. A file that stays open is treated like standard output, because a logger flushes it whenever it likes.
  */
 import fs from 'node:fs';
+import { devNull } from 'node:os';
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isThenable } from '../../../base/input/value-kind.ts';
@@ -45,6 +46,8 @@ const USES_BY_METHOD: Readonly<Record<string, (args: readonly unknown[]) => read
 
 /** A search restarts when it meets a new file, which may be a cache that only one schedule fills. Names may also be random. */
 const MAX_RESTARTS = 4;
+/** Loggers accept these in place of a file, but they store nothing. */
+const OUTPUT_DEVICES = new Set([devNull, '/dev/stdout', '/dev/stderr'].map((path) => resolve(path)));
 const OPEN_FILES = 'writes to files that stay open';
 
 export class UsedFiles {
@@ -165,7 +168,7 @@ export class UsedFiles {
   }
 
   #record(actor: Actor, path: string | undefined, use: Use): void {
-    if (path === undefined) return;
+    if (path === undefined || OUTPUT_DEVICES.has(path)) return;
     const add = (key: string, own: Use) => {
       const file = this.#fileByPath.get(key) ?? { usesByActor: new Map() };
       this.#fileByPath.set(key, file);

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { appendFile, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { devNull } from 'node:os';
 import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import { pino } from 'pino';
@@ -67,6 +68,7 @@ it.each<readonly [string, () => unknown]>([
 it.each<readonly [string, (n: number) => unknown]>([
   ['append to a log', (n) => fs.appendFileSync(path('log'), `${new Date().toISOString()} got ${n}\n`)],
   ['replace a file with the same content', () => replaceFile('same')],
+  ['discard their output', (n) => writeFile(devNull, `${n}`)],
   ['read the same file', () => readFile(import.meta.filename)],
   [
     'leave a file in a directory of their own',
