@@ -30,6 +30,11 @@ export function readContents(): readonly Entry[] {
 /** Parses bullets of the form `- [Title](path.md): description`. */
 function readEntries(page: string, group: string): readonly Entry[] {
   return [...read(page).matchAll(/^- \[(.+?)\]\((.+?)\):? *(.*)$/gm)].map(
-    ([, title = '', target = '', description = '']) => ({ group, title, path: resolveLink(target, page).path, description }),
+    ([, title = '', target = '', description = '']) => ({
+      group,
+      title,
+      path: resolveLink(target, page).path,
+      description,
+    }),
   );
 }

@@ -29,7 +29,9 @@ it('each sample in the Lua-to-Redis conversion table of the guide returns the do
 it('a lock has the documented default TTL', async () => {
   const engine = new Engine({ clock: 'manual' });
   await createLocks(engine).acquire('job');
-  expect([engine.call('PTTL', 'lock:{job}')]).toEqual(readLockNumbers(/^\| `ttlMs` \| ([\d,]+) /m, 'docs/locks/guide.md'));
+  expect([engine.call('PTTL', 'lock:{job}')]).toEqual(
+    readLockNumbers(/^\| `ttlMs` \| ([\d,]+) /m, 'docs/locks/guide.md'),
+  );
 });
 
 it('a TTL must be within the documented range', async () => {

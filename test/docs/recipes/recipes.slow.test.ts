@@ -155,7 +155,8 @@ const RECIPES: Readonly<Record<string, Recipe>> = {
       expect(pods.map((pod) => runs.find((run) => run.pod === pod)?.state)).toEqual(['done', 'done']),
   },
   'docs/locks/guide.md#handle-errors': {
-    build: (samples) => upTo('console.log', "() => checkOut('42')")(samples.filter((sample) => sample.includes('checkOut'))),
+    build: (samples) =>
+      upTo('console.log', "() => checkOut('42')")(samples.filter((sample) => sample.includes('checkOut'))),
     workMs: 15_000,
     isRequest: true,
     check: (deployment, event) => {

@@ -44,7 +44,9 @@ describe('an AOF with a custom name', () => {
     for (const appendonly of [true, false]) {
       const opened = Engine.open({ dir, appendonly });
       await expect(opened).rejects.toThrow(AofFileError);
-      await expect(opened).rejects.toThrow(/named ours\.aof, but appendfilename is appendonly\.aof\. To load it/);
+      await expect(opened).rejects.toThrow(
+        /named ours\.aof, but appendfilename is appendonly\.aof\. To load it/,
+      );
     }
     expect(readdirSync(join(dir, 'appendonlydir'))).toEqual(files);
   });
