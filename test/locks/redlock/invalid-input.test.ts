@@ -26,8 +26,12 @@ describe('invalid input', () => {
       { ttlMs: '10' as unknown as number },
       "ttlMs must be a whole number from 5 to 31622400000, got the string '10'",
     ],
-    // Like a Temporal.Duration, this can't be compared with a number.
-    ['a', { ttlMs: Object.create(null) }, 'ttlMs must be a whole number from 5 to 31622400000, got'],
+    // This can't be compared with a number.
+    [
+      'a',
+      { ttlMs: Object.create(null) },
+      'ttlMs must be a number of milliseconds or a Temporal.Duration, got an object',
+    ],
     ['a', { waitMs: -1 }, 'waitMs must be a number from 0 to 31622400000, got -1'],
     ['a', { minValidityMs: -1 }, 'minValidityMs must be a number from 0 to 31622400000, got -1'],
     [
