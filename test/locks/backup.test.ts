@@ -7,7 +7,7 @@ import DropIn, { Lock as DropInLock } from '../../src/node-redlock.ts';
 import { LockLost, Redlock } from '../../src/redlock.ts';
 import { until } from '../support/until.ts';
 import { allowWarning, expectWarning } from '../support/warnings.ts';
-import { LAST_RELEASE } from './redlock/released/index.ts';
+import { RELEASE_0_17 } from './redlock/released/index.ts';
 
 const KINDS = [
   ['a mutex', {}],
@@ -146,17 +146,17 @@ it('keeps the readers of an evicted read lock, and frees it when the last has re
   expect((await writer.tryAcquire('catalogue'))?.isHeld).toBe(true);
 });
 
-it('keeps writers out for a reader of the last release, which lists no readers', async () => {
+it('keeps writers out for a reader of 0.17, which lists no readers', async () => {
   const { clock, engine, connect } = createEngine('volatile-lru');
   const reader = await connect().acquire('catalogue', { shared: true, ttlMs: 9_000 });
-  await new LAST_RELEASE.Redlock([engine], { clock }).acquire('catalogue', { shared: true, ttlMs: 5_000 });
+  await new RELEASE_0_17.Redlock([engine], { clock }).acquire('catalogue', { shared: true, ttlMs: 5_000 });
   await reader.extend(9_500);
   await reader.release();
   evict(engine);
   expect(await connect().tryAcquire('catalogue')).toBeUndefined();
 });
 
-/** Each leaves the last release to free a lock that has a backup, which it doesn't remove on noeviction. */
+/** Each leaves 0.17 to free a lock that has a backup, which it doesn't remove on noeviction. */
 const MIXED_RELEASES: Record<string, (locks: Redlock, old: Redlock) => Promise<unknown>> = {
   'is the last reader': async (locks, old) => {
     const readers = [
@@ -171,9 +171,9 @@ const MIXED_RELEASES: Record<string, (locks: Redlock, old: Redlock) => Promise<u
     old.forceRelease('job', { token: (await locks.acquire('job')).token }),
 };
 
-it.each(Object.keys(MIXED_RELEASES))('frees a lock on noeviction if the last release %s', async (name) => {
+it.each(Object.keys(MIXED_RELEASES))('frees a lock on noeviction if 0.17 %s', async (name) => {
   const { clock, engine, connect } = createEngine();
-  await MIXED_RELEASES[name]!(connect(), new LAST_RELEASE.Redlock([engine], { clock }));
+  await MIXED_RELEASES[name]!(connect(), new RELEASE_0_17.Redlock([engine], { clock }));
   expect((await connect().tryAcquire('job'))?.isHeld).toBe(true);
 });
 
@@ -211,10 +211,10 @@ it('removes the backup of a lock that is released while its hash slot migrates',
   expect(backups()).toEqual([]);
 });
 
-it('leaves no backup behind when it passes a lock on to a waiter of the last release', async () => {
+it('leaves no backup behind when it passes a lock on to a waiter of 0.17', async () => {
   const { clock, engine, connect } = createEngine();
   const lock = await connect().acquire('job');
-  const waiting = new LAST_RELEASE.Redlock([engine], { clock }).using('job', () => 'done');
+  const waiting = new RELEASE_0_17.Redlock([engine], { clock }).using('job', () => 'done');
   await until('the waiter to queue', () => engine.call('ZCARD', 'lock:wait:{job}') === 1);
   await clock.advanceAsync(100);
   await lock.release();

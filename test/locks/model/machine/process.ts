@@ -275,8 +275,7 @@ export class RunningProcess {
     const nowMs = () => EPOCH_MS + Math.floor((this.nowMs - this.#hiddenMs.wall) * rate);
     const host = { ...MACHINE_HOST, mayMixServerLists: () => comparesLists };
     return {
-      // The last release's client reads `isSimulated`.
-      ...{ [HOST_KEY]: host, isSimulated: true },
+      ...{ [HOST_KEY]: host },
       nowMs,
       nowMicros: () => 1_000 * nowMs() + index,
       monotonicMs,

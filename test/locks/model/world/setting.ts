@@ -123,13 +123,9 @@ export function ownRulesOf({ rules, neighbours }: Setting): readonly Rules[] {
 
 /** Returns the rules that follow from each client's options. */
 export function allRulesOf(deployment: Deployment): readonly Rules[] {
-  return Array.from({ length: deployment.clients }, (_, client) => {
-    // The last release only waits for a new server if it is asked to.
-    const defaults = libraryOf(deployment, client) === 'last release' && { quarantineNewServers: false };
-    return rulesOf(serverCountOf(deployment, client), {
-      options: { ...defaults, ...optionsOf(deployment, client) },
-    });
-  });
+  return Array.from({ length: deployment.clients }, (_, client) =>
+    rulesOf(serverCountOf(deployment, client), { options: optionsOf(deployment, client) }),
+  );
 }
 
 export function hasAof({ isSynced, options, clientOptions }: Deployment): boolean {

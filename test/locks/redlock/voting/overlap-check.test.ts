@@ -15,7 +15,7 @@ import { MACHINE_HOST } from '../../../../src/test-tools/lab/world/machine.ts';
 import { type Node, quorumFixture } from '../../../support/redlock/quorum.ts';
 import { allowWarning, captureWarnings } from '../../../support/warnings.ts';
 import { runParameters } from '../../deployment.ts';
-import { LAST_RELEASE } from '../released/index.ts';
+import { RELEASE_0_17 } from '../released/index.ts';
 
 const TTL_MS = 10_000;
 const REFUSAL = 'is already using the servers';
@@ -485,11 +485,11 @@ describe('beside a client of one server', () => {
 it.each([
   ['abc', 0],
   ['abd', 1],
-])('beside the last release on %s, abc keeps working and prints %i warning(s)', async (list, count) => {
+])('beside 0.17 on %s, abc keeps working and prints %i warning(s)', async (list, count) => {
   const { clock, prefix, connect, start, use, warmUp } = fixture();
   await warmUp();
   const warnings = captureWarnings('TIDELOCK_OTHER_SETUP');
-  await use([start('abc'), new LAST_RELEASE.Redlock(connect(list), { clock, prefix })], 20);
+  await use([start('abc'), new RELEASE_0_17.Redlock(connect(list), { clock, prefix })], 20);
   expect(warnings).toEqual(
     new Array(count).fill(expect.stringContaining('uses 3 servers, and shares only a, b')),
   );
