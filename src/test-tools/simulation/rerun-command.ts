@@ -99,7 +99,7 @@ function isAddedByTidelock(flag: string): boolean {
 function splitNodeOptions(text: string): readonly string[] {
   const unquote = (_: string, quoted: string) => quoted.replace(/\\(.)/g, '$1');
   return (text.match(/(?:[^ "]|"(?:[^"\\]|\\.)*")+/g) ?? []).map((word) =>
-    word.replace(/"((?:[^"\\]|\\.)*)"/g, unquote),
+    word.replace(/"((?:[^"\\]|\\.)*)"?/g, unquote),
   );
 }
 

@@ -17,7 +17,7 @@ interface OpenContainer extends Omit<JsonValue, 'text'> {
   length: number;
 }
 
-const TOKEN_PATTERN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{}]|[^\s[\]{}:,"]+/g;
+const TOKEN_PATTERN = /"[^"\\]*(?:\\.[^"\\]*)*"?|[[\]{}]|[^\s[\]{}:,"]+/g;
 const MAX_JSON_BYTES = 1_000_000;
 /** Later elements of an array, and more deeply nested values, resemble those before them. */
 const MAX_ELEMENTS = 2;

@@ -8,7 +8,7 @@ export type FieldPath = readonly string[];
 
 /** An array up to this length is easier to read as a whole. */
 const MAX_SHORT_ARRAY_LENGTH = 40;
-const TOKEN_PATTERN = /"(?:[^"\\]|\\.)*"|[^"]/gs;
+const TOKEN_PATTERN = /"(?:[^"\\]|\\.)*"?|[^"]/gs;
 const ENTRY_PATTERN = /^(?:"((?:[^"\\]|\\.)*)": ?|([^\s"'[{]\S*): )(.*)$/s;
 
 /** Returns the paths of the innermost fields that differ. The path is empty if the values only differ as a whole. */

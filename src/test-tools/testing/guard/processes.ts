@@ -49,10 +49,10 @@ function readProcess(pid: number): ProcessInfo | undefined {
   const stat = tryOrUndefined(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
   const [, parent, group, terminal = ''] =
     (stat === undefined
-      ? /(\d+) +(\d+) +(\S+)/.exec(
+      ? /^\s*(\d+) +(\d+) +(\S+)/.exec(
           readProgramOutput('ps', ['-o', 'ppid=', '-o', 'pgid=', '-o', 'tty=', '-p', `${pid}`]),
         )
-      : /.*\) \S (\d+) (\d+) \d+ (\d+)/s.exec(stat)) ?? [];
+      : /^.*\) \S (\d+) (\d+) \d+ (\d+)/s.exec(stat)) ?? [];
   if (parent === undefined) return undefined;
   return { pid, parent: Number(parent), group: Number(group), hasTerminal: !/^[0?-]/.test(terminal) };
 }
