@@ -2,11 +2,14 @@
  * Checks that no regular expression in the source takes more than linear time. scslre understands lookarounds, but
  * only tries runs of one character. recheck tries any input, but gives up on lookarounds and backreferences.
  */
+import { RegExpParser } from '@eslint-community/regexpp';
 import { check } from 'recheck';
 import { analyse, type Literal } from 'scslre';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
 import { readSources } from './support/source-code.ts';
+
+const REPETITION = /[*+]|,\}/;
 
 /** Reads a string or template. Each `${…}` becomes a letter, or a digit where it is a count. */
 function readTemplate(node: ts.Node | undefined, isRaw = false): string | undefined {
@@ -38,7 +41,7 @@ function findPatterns(node: ts.Node): readonly Literal[] {
 }
 
 async function backtracks(pattern: Literal): Promise<boolean> {
-  if (!/[*+]|,\}/.test(pattern.source)) return false;
+  if (!REPETITION.test(pattern.source)) return false;
   if (analyse(pattern).reports.length > 0) return true;
   // A large count makes recheck's automaton huge, but only changes the time by a constant factor.
   const source = pattern.source.replace(
@@ -46,7 +49,15 @@ async function backtracks(pattern: Literal): Promise<boolean> {
     (count) => `${Math.min(+count, 3)}`,
   );
   const options = { checker: 'automaton', timeout: null, recallTimeout: -1 } as const;
-  return (await check(source, pattern.flags.replace('d', ''), options)).status === 'vulnerable';
+  // A pattern only backtracks if one of its alternatives does, and recheck is far faster on each than on their union.
+  const flags = { unicode: pattern.flags.includes('u'), unicodeSets: pattern.flags.includes('v') };
+  for (const { raw } of new RegExpParser().parsePattern(source, 0, source.length, flags).alternatives)
+    if (
+      REPETITION.test(raw) &&
+      (await check(raw, pattern.flags.replace('d', ''), options)).status === 'vulnerable'
+    )
+      return true;
+  return false;
 }
 
 it.each([/^(a+)+$/, /^\d+\.?\d*$/, /[\r\n]+$/, /,(?![^{]*\})/, /begin.*end/])(
