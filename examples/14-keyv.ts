@@ -5,15 +5,16 @@
 import KeyvRedis, { Keyv } from '@keyv/redis';
 import { Engine } from 'tidelock';
 
-const engine = new Engine({ clock: 'manual' });
+// Keyv sends an absolute expiry time, so the clock must start at the real time.
+const engine = new Engine({ clock: 'manual', startMs: Date.now() });
 const server = await engine.listen();
 const cache = new Keyv({ store: new KeyvRedis(server.url), namespace: 'pages' });
 
-await cache.set('home', { title: 'Welcome' }, 5_000);
+await cache.set('home', { title: 'Welcome' }, 60_000);
 console.log('found:', await cache.get('home'));
 console.log(`as ${JSON.stringify(engine.call('KEYS', '*'))}`);
-engine.clock.advance(5_001);
-console.log('five seconds later:', await cache.get('home'));
+engine.clock.advance(3_600_000);
+console.log('an hour later:', await cache.get('home'));
 
 await cache.disconnect();
 await engine.close();

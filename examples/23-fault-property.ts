@@ -8,6 +8,9 @@ import * as fc from 'fast-check';
 import { Engine, manualClock } from 'tidelock';
 import { LockLost, LockUnavailable, MemoryFence, Redlock, StaleToken } from 'tidelock/redlock';
 
+// Otherwise each of the simulated failovers prints a warning.
+process.removeAllListeners('warning');
+
 const seconds = fc.integer({ min: 0, max: 30 });
 const step = fc.oneof(
   fc.record({

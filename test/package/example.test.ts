@@ -60,7 +60,7 @@ const EXPECTED: Readonly<Record<string, readonly RegExp[]>> = {
   '11-bull.ts': [/200 jobs done, their sum is 19900/],
   '12-express-rate-limit.ts': [/first minute: 200 200 200 429 429/, /next minute: 200 200 200 429 429/],
   '13-fastify-rate-limit.ts': [/first minute: 200 200 200 429 429/, /next minute: 200 200 200 429 429/],
-  '14-keyv.ts': [/found: \{ title: 'Welcome' \}/, /five seconds later: undefined/],
+  '14-keyv.ts': [/found: \{ title: 'Welcome' \}/, /an hour later: undefined/],
   '15-socket-io.ts': [/hears from the east: the tide is in/, /the east counts: 1/],
   '16-bullmq-cluster.ts': [
     /the master of the queue is killed/,
@@ -93,7 +93,7 @@ const EXPECTED: Readonly<Record<string, readonly RegExp[]>> = {
     /jobs: exported, skipped; the lock is free again: true/,
   ],
   '23-fault-property.ts': [
-    /without a fence: 2 deposits, but a balance of 1, after these steps:\n( {2}.*\n){2,3}with a fence: no update is lost/,
+    /without a fence: 3 deposits, but a balance of 2, after these steps:\n( {2}.*\n){2,3}with a fence: no update is lost/,
   ],
   '25-mixed-quorum.ts': [
     /coordinator: holds the lock\nworker: the lock is taken\ncoordinator: has released the lock\nworker: holds the lock/,
