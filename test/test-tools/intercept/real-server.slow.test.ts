@@ -99,6 +99,23 @@ it.each<[entry: string, clients: readonly string[], program: string, expected: s
   expect(real.call('INFO', 'commandstats')).not.toMatch(/cmdstat_(get|incr|flushall):/);
 });
 
+it("explore keeps a bundled client's CLIENT KILL from the real server", async () => {
+  const real = new Engine();
+  onTestFinished(() => real.close());
+  const { port } = await real.listen();
+  const output = await runProgram(`
+    const port = ${port};
+    ${CONNECT}
+    console.log(await findRace(async () => {
+      const send = await connect(${JSON.stringify(BUNDLED)});
+      await send('CLIENT', 'KILL', 'TYPE', 'pubsub');
+      return send;
+    }));
+    process.exit();`);
+  expect(output.trim()).toBe('RaceFound');
+  expect(real.call('INFO', 'commandstats')).not.toContain('cmdstat_client|kill');
+});
+
 it('an application loaded by explore({ load }) never connects to the real server, and the process can exit', async () => {
   const real = new Engine();
   onTestFinished(() => real.close());

@@ -12,6 +12,10 @@ import type { Argv } from './server.ts';
 
 /** The commands of a replica in this process, which isn't part of the test. */
 const REPLICATION_COMMANDS = new Set(['replconf', 'psync']);
+/** The subcommands of `CLIENT` and `CLUSTER` that clients send when they connect. Others, such as `KILL`, affect the server. */
+const HANDSHAKE_SUBCOMMANDS = new Set(
+  'setinfo setname getname id info capa tracking maint_notifications slots shards nodes'.split(' '),
+);
 
 export class DivertedSockets {
   readonly #host: ConnectionHost;
@@ -28,22 +32,33 @@ export class DivertedSockets {
 
   /** Returns false if the data only sets up or checks the connection, and must go to the real server. */
   write(socket: Socket, data: Buffer): boolean {
-    if (!this.has(socket) && this.#isOnlyHandshake(socket, data)) return false;
+    if (!this.has(socket) && this.#isForRealServer(socket, data)) return false;
     (this.#connections.get(socket) ?? this.#openConnection(socket)).write(data);
     return true;
   }
 
-  #isOnlyHandshake(socket: Socket, data: Buffer): boolean {
+  /** Whether the data only sets up or checks a connection, so that it can't harm a real server. */
+  isHandshake(data: Buffer): boolean {
+    return this.#decode(data)?.every(isHarmless) ?? false;
+  }
+
+  #isForRealServer(socket: Socket, data: Buffer): boolean {
+    const requests = this.#decode(data);
+    if (!requests?.every((argv) => isHarmless(argv) || REPLICATION_COMMANDS.has(commandName(argv[0]))))
+      return false;
+    if (requests.some(([name, version]) => commandName(name) === 'hello' && version === '3'))
+      this.#resp3Sockets.add(socket);
+    return true;
+  }
+
+  /** Returns undefined unless the data consists of complete commands. */
+  #decode(data: Buffer): readonly Argv[] | undefined {
     const decoder = new RequestDecoder(this.#host.server.commandTable);
     decoder.feed(data, 0, data.length);
-    let decodedBytes = 0;
-    while (decoder.next()) {
-      const name = commandName(decoder.argv[0]);
-      if (!isHandshake(name) && !REPLICATION_COMMANDS.has(name)) return false;
-      if (name === 'hello' && decoder.argv[1] === '3') this.#resp3Sockets.add(socket);
-      decodedBytes += encodedLength(decoder.argv);
-    }
-    return decodedBytes === data.length;
+    const requests: Argv[] = [];
+    while (decoder.next()) requests.push([...decoder.argv]);
+    const decodedBytes = requests.reduce((sum, argv) => sum + encodedLength(argv), 0);
+    return decodedBytes === data.length ? requests : undefined;
   }
 
   #openConnection(socket: Socket): Connection {
@@ -68,6 +83,13 @@ export class DivertedSockets {
     for (const [socket, { peer }] of this.#connections)
       if (peer.session.db.index !== 0 || peer.session.isSubscribed) socket.destroy();
   }
+}
+
+function isHarmless([command, subcommand]: Argv): boolean {
+  const name = commandName(command);
+  return name === 'client' || name === 'cluster'
+    ? HANDSHAKE_SUBCOMMANDS.has(commandName(subcommand))
+    : isHandshake(name);
 }
 
 function encodedLength(argv: Argv): number {

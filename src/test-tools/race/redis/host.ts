@@ -112,6 +112,10 @@ export class RedisHost implements ExclusiveRouter {
     return this.#divertedSockets.has(socket);
   }
 
+  isHandshake(data: Buffer): boolean {
+    return this.#divertedSockets.isHandshake(data);
+  }
+
   divert(socket: Socket, data: Buffer): boolean {
     return this.#divertedSockets.write(socket, data);
   }

@@ -13,6 +13,7 @@ import {
   toAddress,
 } from '../../intercept/base/address.ts';
 import { mainGlobal } from '../../intercept/base/realm.ts';
+import { findExclusiveRouter } from '../../intercept/base/registration.ts';
 import {
   RESP_COMMAND_START_PATTERN,
   RESP_PING_PATTERN,
@@ -69,6 +70,9 @@ function patchSockets(prototype: SocketInternals, check: ConnectionCheck): void 
     const chunks = Array.isArray(data) ? data : [{ chunk: data as Chunk }];
     const head = readFirstBytes(chunks);
     if (RESP_PING_PATTERN.test(head) || INLINE_PING_PATTERN.test(head)) return write.apply(this, args);
+    const router = RESP_COMMAND_START_PATTERN.test(head) ? findExclusiveRouter() : undefined;
+    if (router?.isHandshake(Buffer.concat(chunks.map(({ chunk }) => Buffer.from(chunk)))))
+      return write.apply(this, args);
     unchecked.delete(dialled);
     // An inline command looks like any other text, so only its port gives it away.
     const isCommand = RESP_COMMAND_START_PATTERN.test(head) || this.remotePort === DEFAULT_PORT;
