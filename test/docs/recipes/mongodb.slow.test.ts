@@ -38,8 +38,8 @@ describe.runIf(isInstalled('mongodb', 'mongod'))('the MongoDB recipe', () => {
       });
     const using = async (name: string, work: (lock: Lock) => Promise<void>) => {
       await using locks = new Redlock([engine]);
-      await using lock = await locks.acquire(name, 120_000);
-      await work(lock);
+      const lock = await locks.acquire(name, 120_000);
+      await work(lock).finally(() => lock.release());
     };
     const names = {
       randomUUID,

@@ -159,13 +159,11 @@ const listLockFiles = (dir: string): string[] =>
 async function readList(dir: string, scenario?: Scenario): Promise<string[]> {
   // If an engine failed to remove its lock file, the next one would wait for ten seconds.
   for (const path of listLockFiles(dir)) rmSync(path);
-  // Beside a snapshot, another server's AOF only opens with the setting that the interrupted start had.
-  const { appendonly } = scenario?.prepare === createSingleFileAof ? scenario : {};
-  await using engine = await Engine.open({
-    dir,
-    save: '',
-    onLog() {},
-    ...(appendonly !== undefined && { appendonly }),
+  const open = (appendonly?: boolean) => Engine.open({ dir, save: '', onLog() {}, appendonly });
+  // A start that was replacing the AOF with a snapshot can leave both. Then the next one needs the same setting.
+  await using engine = await open().catch((error: Error) => {
+    if (scenario?.appendonly !== false || !error.message.includes('may be outdated')) throw error;
+    return open(false);
   });
   return engine.call('LRANGE', 'list', 0, -1) as string[];
 }

@@ -155,7 +155,7 @@ it.each<readonly [string, () => void]>([
 
 it.each<readonly [string, () => string]>([
   ['was cut off', changeBackup((path) => appendFileSync(join(path, INCREMENTAL_FILE), '*3\r\n$3\r\nSE'))],
-  ['may contain other data', changeBackup((path) => writeFileSync(join(path, SNAPSHOT), snapshot))],
+  ['may contain other data', changeBackup((path) => appendFileSync(join(path, SNAPSHOT), 'more'))],
 ])('a restore warns that a part of the backup %s', async (warning, createBackup) => {
   await restore(createBackup());
   expect(log).toEqual([expect.stringContaining(warning)]);
@@ -191,6 +191,11 @@ describe('a restore changes nothing', () => {
     ],
     ['is an empty directory', () => createTemporaryDirectory(), /neither dump\.rdb nor an AOF/],
     ['is one part of an AOF', () => join(home, 'backup', INCREMENTAL_FILE), /only one part/],
+    [
+      "has another server's snapshot beside its AOF",
+      changeBackup((path) => writeFileSync(join(path, SNAPSHOT), snapshot)),
+      /may be outdated.*To read or restore the data, pass/,
+    ],
     ['lacks a part', changeBackup((path) => rmSync(join(path, INCREMENTAL_FILE))), /it is missing/],
     [
       'has an unknown command',
