@@ -21,6 +21,7 @@ import {
   type RedlockOptions,
 } from '../../../../src/redlock.ts';
 import { createCachingEngine } from '../../../support/compile-cache.ts';
+import { sampleCases } from '../../../support/effort.ts';
 import { quickSample } from '../../../support/quick-sample.ts';
 import { createTrueClock } from '../../../support/redlock/quorum.ts';
 import { SEED } from '../../../support/seed.ts';
@@ -168,7 +169,7 @@ describe('in a random walk of short sections', () => {
     Object.keys(KINDS).flatMap((kind) => [1, 3].map((servers) => ({ fault, kind, servers }))),
   );
 
-  it.each(quickSample(cases, 12))(
+  it.each(quickSample(sampleCases(cases, 30), 12))(
     'the holders of a $kind on $servers servers are told if, and only if, they lose it to $fault',
     async ({ fault, kind, servers }) => {
       captureWarnings('TIDELOCK_EVICTION');

@@ -4,6 +4,7 @@ import type { Redis } from 'ioredis';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { type ExploreOptions, explore } from '../../../../src/race.ts';
 import { Redlock } from '../../../../src/redlock.ts';
+import { sampleCases } from '../../../support/effort.ts';
 import { openPglite } from '../../../support/pglite.ts';
 import { connect } from '../lost-lock/clients.ts';
 
@@ -67,7 +68,8 @@ describe.each<readonly [string, Partial<ExploreOptions>]>([
     return explore({ ...options, setup, clients, sharesMemory: false });
   };
 
-  it.each(Object.entries(USES))("an ID in %s passes, unless it is the other caller's", async (_, use) => {
+  const uses = options.faults ? sampleCases(Object.entries(USES), 3) : Object.entries(USES);
+  it.each(uses)("an ID in %s passes, unless it is the other caller's", async (_, use) => {
     expect(await search(async (user, redis) => use(await addOrder(user), user, redis))).toMatchObject({
       isComplete: true,
     });

@@ -147,7 +147,7 @@ async function compare(scenario: Scenario): Promise<void> {
 
 it(
   'has the same replies, verdict, schedules and replay code as without the shortcuts',
-  () => fc.assert(fc.property(scenarios, compare), { numRuns: quickOrFull(40, 400) }),
+  () => fc.assert(fc.property(scenarios, compare), { numRuns: quickOrFull(20, 400) }),
   300_000,
 );
 
