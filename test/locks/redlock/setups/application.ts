@@ -168,6 +168,8 @@ async function openGlide(
   const client = await (deployment === 'Cluster' ? GlideClusterClient : GlideClient).createClient({
     addresses: [{ host: HOST, port }],
     ...(reconnectMs && { connectionBackoff: { numberOfRetries: 1, factor: reconnectMs, exponentBase: 1 } }),
+    // The default of 250 ms fails healthy requests on a busy machine.
+    requestTimeout: 5_000,
     advancedConfiguration: { connectionTimeout: 20_000 },
   });
   defer(() => client.close());
