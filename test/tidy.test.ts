@@ -158,8 +158,6 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'client/direct-command.ts probesByClient': "one entry for each of the user's clients, held weakly",
   'client/former-master.ts mastersByClient': "one entry for each of the user's clients, shared by all locks",
   'client/server-probe.ts probesByWatch': "one entry for each of the user's clients, shared by all locks",
-  'client/master/follow-master.ts connectionsByWatch':
-    "one entry for each of the user's clients, shared by all locks",
   'client/lock/to-instance.ts restartRecordsByClient':
     "one entry for each of the user's clients, shared by all locks",
   'client/subscriber.ts subscribersByWatch': "one entry for each of the user's clients, shared by all locks",

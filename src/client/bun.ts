@@ -10,7 +10,6 @@ import { realSetImmediate } from '../base/event-loop.ts';
 import { createServerQueries } from './appendfsync.ts';
 import { connectionWatchOf } from './connection-watch.ts';
 import type { Send } from './direct-command.ts';
-import type { Duplicator } from './duplicate.ts';
 import type { Instance } from './instance.ts';
 import { type BunClient, bunSenderOf } from './native-client.ts';
 import { ReconnectLimit } from './reconnect-limit.ts';
@@ -66,21 +65,6 @@ export function bunInstance(client: BunClient, name: string): Instance {
     },
     leaveReplica: (nowMs) => {
       if (connection.reconnectLimit.tryStart(nowMs)) connection.discard();
-    },
-  };
-}
-
-/** The duplicate is a stand-in for the client, which gets a LockConnection of its own. */
-export function bunDuplicator(client: BunClient, name: string): Duplicator {
-  return {
-    isWrapped: false,
-    open: async ({ signal }) => {
-      const standIn = { connected: false, duplicate: () => client.duplicate(), close() {} } as Duplicate;
-      const connection = new LockConnection(standIn);
-      connectionsByClient.set(standIn, connection);
-      closeOnAbort(signal, () => standIn.close());
-      const send: Send = (command) => connection.send(command);
-      return { watch: connectionWatchOf(standIn), adapt: () => bunInstance(standIn, name), send };
     },
   };
 }

@@ -8,7 +8,6 @@
 import { createHash } from 'node:crypto';
 import { createServerQueries } from './appendfsync.ts';
 import { connectionWatchOf } from './connection-watch.ts';
-import { type Duplicator, fetchDatabase } from './duplicate.ts';
 import type { Instance, Script } from './instance.ts';
 import { MismatchedReply } from './mismatched-reply.ts';
 import {
@@ -18,7 +17,6 @@ import {
   glideTransport,
   isGlideCluster,
 } from './native-client.ts';
-import { closeOnAbort } from './subscriber.ts';
 import { replaceConnection } from './transport/connection.ts';
 import { createEvaluate } from './transport/sender.ts';
 import { hasLibraryMethod } from './transport/stock-method.ts';
@@ -29,12 +27,7 @@ interface GlideInternals {
   readonly config?: {
     readonly addresses: readonly { readonly host: string; readonly port?: number }[];
     readonly requestTimeout?: number;
-    readonly databaseId?: number;
   };
-}
-
-interface GlideLibrary {
-  createClient(config: object): Promise<GlideClient & { close(): void }>;
 }
 
 /** Defines `id`. A restart changes the run ID, and a promotion the replication ID. It is empty if INFO is forbidden. */
@@ -71,30 +64,6 @@ export function glideInstance(client: GlideClient, name: string): Instance {
     maxQueueMs: () => requestTimeout,
     isClosed: () => (client as GlideClient & GlideInternals).isClosed === true,
     ...(address && createServerQueries((command) => glideSenderOf(client)(command).then(flattenMaps))),
-  };
-}
-
-/** Without `config`, the locks can't move. GLIDE doesn't reveal a later `select()`. */
-export function glideDuplicator(client: GlideClient, name: string): Duplicator {
-  return {
-    isWrapped: !hasLibraryMethod(client, 'customCommand'),
-    open: async (attempt) => {
-      const { config, isClosed } = client as GlideClient & GlideInternals;
-      if (config === undefined || isClosed === true) return undefined;
-      const found = await fetchDatabase(attempt, { client, send: glideSenderOf(client) });
-      const databaseId = found ?? config.databaseId ?? 0;
-      const library = client.constructor as unknown as GlideLibrary;
-      const duplicate = await library.createClient({ ...config, databaseId, pubsubSubscriptions: undefined });
-      closeOnAbort(attempt.signal, () => duplicate.close());
-      if (attempt.signal.aborted) duplicate.close();
-      return {
-        watch: connectionWatchOf(duplicate),
-        adapt: () => glideInstance(duplicate, name),
-        database: databaseId,
-        isDatabaseAssumed: found === undefined,
-        ...(!isGlideCluster(client) && { send: glideSenderOf(duplicate) }),
-      };
-    },
   };
 }
 

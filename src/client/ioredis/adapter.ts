@@ -3,7 +3,6 @@
  * including Sentinel and Cluster, iovalkey, and any other object with the same `eval` and `evalsha` methods.
  */
 
-import type { ConnectionWatch } from '../connection-watch.ts';
 import { createEvaluateOnFormerMaster, type Master } from '../former-master.ts';
 import type { Instance, ServerLocation } from '../instance.ts';
 import { subscriptionMethodsOf } from '../subscriber.ts';
@@ -56,11 +55,8 @@ interface SentinelAddress {
   readonly port?: number;
 }
 
-/**
- * @param original the watch of the application's client, if this is its duplicate
- * @throws TypeError for a client that only supports callbacks
- */
-export function ioredisInstance(client: EvalClient, name: string, original?: ConnectionWatch): Instance {
+/** @throws TypeError for a client that only supports callbacks */
+export function ioredisInstance(client: EvalClient, name: string): Instance {
   rejectCallbackClient(client, name, 'locks');
   const address = addressOf(client) ?? name;
   if (!isIoredis(client)) return { name: address, evaluate: createCheckedEvaluate(client) };
@@ -79,7 +75,7 @@ export function ioredisInstance(client: EvalClient, name: string, original?: Con
     ...(sentinelGroupOf(watched) !== undefined && {
       hasSentinels: true,
       evaluateOnFormerMaster: createEvaluateOnFormerMaster(
-        original ?? watchOf(client),
+        watchOf(client),
         ioredisTransport(client),
         async () => findMaster(watched),
       ),

@@ -49,7 +49,7 @@ interface SubscribingClient {
 }
 
 /** Options for the duplicate: they turn off automatic reconnection, and anything else that would alter our commands. */
-export const DUPLICATE_CLIENT_OPTIONS = {
+const DUPLICATE_CLIENT_OPTIONS = {
   autoResendUnfulfilledCommands: false,
   autoResubscribe: false,
   commandTimeout: undefined,

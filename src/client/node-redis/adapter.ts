@@ -101,7 +101,7 @@ export function nodeRedisInstance(client: NodeRedisClient, name: string): Instan
   };
 }
 
-export function isUnwrappedClient(client: NodeRedisClient): boolean {
+function isUnwrappedClient(client: NodeRedisClient): boolean {
   return (
     !hidesItsClient(client) &&
     !isWrapped(client, 'EVALSHA') &&

@@ -60,6 +60,7 @@ const DUPLICATE_CLIENT_OPTIONS = {
   commandsQueueMaxLength: undefined,
   disableOfflineQueue: false,
   emitInvalidate: undefined,
+  keyPrefix: undefined,
   legacyMode: false,
   // After MOVING, the client would switch sockets without subscribing again, and leave a failure to connect unhandled.
   // When the old endpoint closes, the next duplicate connects to the one that the user's client has moved to.
@@ -141,31 +142,17 @@ export async function openProbeConnection(
   return { send: (args) => connection.sendCommand([...args]), isOpen: () => isOpen };
 }
 
-/**
- * Returns a duplicate that only reconnects if `retry` returns a delay.
- * @throws the signal's reason if it has already aborted
- */
-export function duplicateUntilAborted(
-  client: SingleClient,
-  signal: AbortSignal,
-  { retry, keyPrefix }: { retry?: () => number | undefined; keyPrefix?: string | undefined } = {},
-): SubscribingClient {
+/** Returns a duplicate that never reconnects. @throws the signal's reason if it has already aborted */
+function duplicateUntilAborted(client: SingleClient, signal: AbortSignal): SubscribingClient {
   signal.throwIfAborted();
   const reconnectStrategy = () => {
-    const delayMs = retry?.();
-    if (delayMs !== undefined) return delayMs;
     // Once this has returned, the client counts as closed. Up to version 6.0, `destroy()` then throws before it has
     // left the metrics registry and the credentials provider, which would keep the duplicate forever.
     if (connection.destroy !== undefined) closeNow(connection).catch(() => {});
     return NO_RECONNECT_ERROR;
   };
   const socket = { ...client.options?.socket, reconnectStrategy, socketTimeout: undefined };
-  const connection = client.duplicate({
-    ...DUPLICATE_CLIENT_OPTIONS,
-    ...protocolOptionOf(client),
-    socket,
-    keyPrefix,
-  });
+  const connection = client.duplicate({ ...DUPLICATE_CLIENT_OPTIONS, ...protocolOptionOf(client), socket });
   // Before version 6, closing a client doesn't close a socket that is still connecting.
   const attempt = new Promise<void>((resolve) => {
     for (const event of ['connect', 'error']) connection.on(event, resolve);

@@ -165,7 +165,6 @@ export class ServerHealth implements TimedOperation {
     if (this.#state.kind === 'silent') this.#lastSilentAtMs = nowMs;
     this.#state = hasFailed ? afterError(this.#state, error, nowMs) : afterReply(this.#state, isTimed);
     if (isTimed) this.#stopTiming();
-    if (hasFailed) this.#instance.suspectConnection?.();
   }
 
   onSlotCall(record: string): void {
@@ -198,7 +197,6 @@ export class ServerHealth implements TimedOperation {
     this.#state = afterTimeout(this.#state, nowMs);
     this.#lastSilentAtMs = nowMs;
     this.#retryAtMs = nowMs - this.#options.timeoutMs + RETRY_INTERVAL_MS;
-    this.#instance.suspectConnection?.();
   }
 
   /** The time since the first timeout that no reply has followed. */
