@@ -120,7 +120,9 @@ export function patchTime(runtime: RaceRuntime, world: World, patches: Patches):
   patches.assign(timers, own);
   patches.assign(timersPromises, { setTimeout: promises.setTimeout, setInterval: promises.setInterval });
   patches.assign(performance, { now: monotonicMs });
-  patches.assign(process, { hrtime: Object.assign(hrtime, { bigint }), nextTick });
+  const startUptimeMs = process.uptime() * 1000;
+  const uptime = () => (startUptimeMs + monotonicMs()) / 1000;
+  patches.assign(process, { hrtime: Object.assign(hrtime, { bigint }), uptime, nextTick });
   patches.assign(AbortSignal, { timeout: Signal.timeout });
 }
 
@@ -137,10 +139,19 @@ export function patchRealWorld(
 ): void {
   const startMs = realMonotonicMs();
   const virtual: World = { ...createLockWorld(world), monotonicMs: () => startMs + world.monotonicMs() };
-  for (const name of ['nowMs', 'nowMicros', 'monotonicMs', 'random', 'randomName', 'setTimer'] as const)
+  // Code that no caller or hook has started gets real time, as other embedded servers in this process need.
+  const isScheduleCode = () => runtime.originActor?.hasStarted === true;
+  // A World that has shown the virtual clock keeps to it, whoever asks. Otherwise the scheduler, an `always` assertion or a
+  // socket's listener would compare a lock's virtual deadline with the real time.
+  const virtualWorlds = new WeakSet<object>();
+  for (const name of ['nowMs', 'nowMicros', 'monotonicMs'] as const)
+    patches.intercept(prototype, name, (real, self: object) => {
+      if (isScheduleCode()) virtualWorlds.add(self);
+      return virtualWorlds.has(self) ? virtual[name]() : real.call(self);
+    });
+  for (const name of ['random', 'randomName', 'setTimer'] as const)
     patches.intercept(prototype, name, (real, self, args) =>
-      // Use real time for code that no caller or hook started, such as other embedded servers in this process.
-      runtime.originActor?.hasStarted ? Reflect.apply(virtual[name], virtual, args) : real.apply(self, args),
+      isScheduleCode() ? Reflect.apply(virtual[name], virtual, args) : real.apply(self, args),
     );
 }
 

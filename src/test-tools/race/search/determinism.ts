@@ -1,11 +1,12 @@
 /** Compares two runs of the same schedule, and explains what to do if they differ. */
 
+import { describeCallOutcome, isFailure } from '../check/call-result.ts';
 import { compareEffects } from '../check/difference.ts';
 import { renameIds } from '../check/id-renaming.ts';
 import type { Outcome } from '../check/outcome.ts';
 import type { Databases } from '../database/databases.ts';
 import type { Run } from '../run/runner.ts';
-import { callerLetter, type Step } from '../runtime/actor.ts';
+import { callerLetter, type Operation, type Step } from '../runtime/actor.ts';
 import { subtract } from '../runtime/multiset.ts';
 import type { Sandbox } from '../schedule/sandbox.ts';
 
@@ -79,22 +80,53 @@ export function checkRowsAreReset(first: Run, later: Run, { leakedTablesAndColum
 }
 
 /**
- * Reports an operation that only the very first run sent, for example because that run filled an in-memory cache. Those of
- * tidelock's locks and fences don't count: they catch up with what earlier tests have left in a client or a fence's table.
+ * Lists the operations on the application's data. Those of tidelock's locks and fences don't count: they catch up with what earlier
+ * tests have left in a client or a fence's table.
  */
-export function reportSkippedWork(first: Run, later: Run, { databases, host, runtime }: Sandbox): void {
+function listOperations({ events }: Run, { databases, host }: Sandbox, kind: 'all' | 'writes'): Operation[] {
   const usesData = ({ footprint, usesDatabase, operations }: Step) =>
     usesDatabase
       ? operations.some((each) => databases.mentionsAppTable(each.describe()))
       : [...footprint.reads, ...footprint.writes].some((name) => !host.server.isQueueMetadata(name));
-  const operations = ({ events }: Run) =>
-    events
-      .flatMap((event) => (event.kind === 'step' && usesData(event) ? event.operations : []))
-      .filter((each) => each.lockRole === undefined && !each.isOwnScript?.());
-  const [skipped] = subtract(operations(first), operations(later), (each) => firstWord(each.describe()));
+  return events
+    .filter((event) => event.kind === 'step')
+    .flatMap((step) => ((kind === 'all' || step.hasWritten) && usesData(step) ? step.operations : []))
+    .filter((each) => each.lockRole === undefined && !each.isOwnScript?.());
+}
+
+function findSkipped(first: readonly Operation[], later: readonly Operation[]): Operation | undefined {
+  // Equal operations are paired first, so that the result is the one that is missing.
+  const describe = (each: Operation) => each.describe();
+  const verb = (each: Operation) => firstWord(each.describe());
+  return subtract(subtract(first, later, describe), subtract(later, first, describe), verb)[0];
+}
+
+/** Describes a call that only succeeded in the first run, or a write that only the first run made. */
+export function findUndoneWork(first: Run, later: Run, sandbox: Sandbox): string | undefined {
+  for (const [caller, outcome] of later.callOutcomes.entries()) {
+    const before = first.callOutcomes[caller];
+    if (before && outcome && !isFailure(before) && isFailure(outcome))
+      return `caller ${callerLetter(caller)} ${describeCallOutcome(outcome)}`;
+  }
+  const skipped = findSkipped(
+    listOperations(first, sandbox, 'writes'),
+    listOperations(later, sandbox, 'writes'),
+  );
+  return skipped && `no caller sends ${quote(skipped.describe())}`;
+}
+
+/**
+ * Reports an operation that only the very first run sent, for example because that run filled an in-memory cache. If no other run
+ * writes anything, that was the callers' work, and not just their start-up.
+ */
+export function reportSkippedWork(first: Run, later: Run, sandbox: Sandbox): void {
+  const [write] = listOperations(first, sandbox, 'writes');
+  const lostWork = listOperations(later, sandbox, 'writes').length === 0 ? write : undefined;
+  const skipped =
+    lostWork ?? findSkipped(listOperations(first, sandbox, 'all'), listOperations(later, sandbox, 'all'));
   if (skipped !== undefined)
-    runtime.setAside({
-      kind: 'search limit',
+    sandbox.runtime.setAside({
+      kind: lostWork ? 'unreached code' : 'search limit',
       problem: `only the first schedule sent ${quote(skipped.describe())}, so the application keeps state that \`setup\` doesn't reset`,
       remedy: 'To check that work too, reset the state there',
     });
