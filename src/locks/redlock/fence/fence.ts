@@ -10,6 +10,7 @@
 import { enableCrossCopyInstanceof } from '../../../base/error.ts';
 import { describeValue } from '../../../base/input/option-value.ts';
 import { MISMATCH_MESSAGE } from '../../../client/mismatched-reply.ts';
+import { findLockView } from '../hold/lock-view.ts';
 
 /** Anything that carries a fencing token, such as a {@link Lock}. */
 export interface Fenced {
@@ -177,4 +178,12 @@ export function assertFenced(
   const { token } = fenced;
   if (!Number.isSafeInteger(token) || (token as number) < 0)
     throw new TypeError(`a fencing token must be a non-negative integer, got ${describeValue(token)}`);
+}
+
+export function assertNoPermit(fenced: object): void {
+  if ('slot' in fenced && fenced.slot !== undefined && findLockView(fenced) !== undefined)
+    throw new TypeError(
+      "A semaphore's permit can't enter a fence. Two permits can have the same token, so the fence would let both holders write. " +
+        'Take an exclusive lock. If each permit has its own data, pass { resources, token } with lock.slot in the name or the row.',
+    );
 }

@@ -1,6 +1,5 @@
 /** An in-memory fence. */
-import { assertNoPermit } from './diagnosis.ts';
-import { assertFenced, type Fenced, StaleToken } from './fence.ts';
+import { assertFenced, assertNoPermit, type Fenced, StaleToken } from './fence.ts';
 
 /**
  * A fence for a resource inside this process, such as a cache, a file that only this process writes, or a fake in a

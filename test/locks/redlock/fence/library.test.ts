@@ -97,6 +97,12 @@ it('commits, rolls back and confirms reads with PGlite', async () => {
     { amount: 6 },
   ]);
 
+  const ended = fence.using(locks, 'a', (entry) =>
+    entry.transaction((tx) => [tx.exec('ROLLBACK'), tx.query(insert(7))]),
+  );
+  await expect(ended).rejects.toBeInstanceOf(redlock.OutcomeUnknown);
+  expect((await db.query('SELECT 1 FROM ledger WHERE amount = 7')).rows).toEqual([]);
+
   await db.exec('CREATE TABLE seats (id INT UNIQUE DEFERRABLE INITIALLY DEFERRED)');
   const refused = fence.using(locks, 'a', (entry) =>
     entry.transaction((tx) => tx.query('INSERT INTO seats VALUES (1), (1)')),

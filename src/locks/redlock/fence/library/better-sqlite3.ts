@@ -2,8 +2,9 @@
 import { TransactionFence } from '../transaction/transaction-fence.ts';
 import { assertNoTransactionOptions, type DriverFenceOptions, parseDriverOptions } from './option.ts';
 import { checkShape, type WithMethods, type Work } from './shape.ts';
+import { guardSqlite, type SqliteConnection } from './sqlite-guard.ts';
 
-interface Database {
+interface Database extends Omit<SqliteConnection, 'prepare'> {
   prepare(sql: string): { readonly reader: boolean; all(): unknown; run(): unknown };
   transaction(work: Work<Database>): (tx: Database) => unknown;
 }
@@ -38,7 +39,7 @@ export function betterSqlite3Fence(db: unknown, options?: DriverFenceOptions): u
     },
     transaction(work, txOptions) {
       assertNoTransactionOptions('betterSqlite3Fence', txOptions);
-      return sqlite.transaction(work)(sqlite);
+      return sqlite.transaction(guardSqlite(sqlite, work))(sqlite);
     },
   });
 }

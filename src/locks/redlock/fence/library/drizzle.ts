@@ -3,6 +3,7 @@
  * failed. So the adapter takes the connection itself, and puts it into a copy of Drizzle's internal session. The setup check
  * refuses a version of Drizzle in which that has no effect.
  */
+import { andThen } from '../transaction/maybe-async.ts';
 import type { Adapter } from '../transaction/option.ts';
 import { TransactionFence } from '../transaction/transaction-fence.ts';
 import { type OrmFenceOptions, parseOrmOptions } from './option.ts';
@@ -15,8 +16,10 @@ import {
   type PooledConnection,
   runPooledTransaction,
 } from './pooled-transaction.ts';
+import { runWatched, type Sql } from './postgres-js-guard.ts';
 import { SessionSeal } from './session-seal.ts';
-import { type ArgumentOf, checkShape, type TxOf, type WithMethods, type Work } from './shape.ts';
+import { type ArgumentOf, checkShape, hasMethods, type TxOf, type WithMethods, type Work } from './shape.ts';
+import { guardSqlite, type SqliteConnection } from './sqlite-guard.ts';
 
 /** SQLite has `all` and `run`, and the other dialects have `execute`. */
 interface Queryable {
@@ -82,6 +85,16 @@ function chooseTransaction(
     runPooledTransaction(await borrow(), (client) => begin(db.session, client, config), work);
   if (dialect === 'postgres' && isPgPool(pool))
     return { transaction: runOn(() => borrowFromPg(pool, (client) => commit(db, client))) };
+  if (dialect === 'postgres' && hasMethods<Sql>(pool, ['unsafe'])) {
+    const watch = (tx: Drizzle, work: Work<Queryable>) =>
+      runWatched(tx.session.client as Sql, (client, stop, limit) => {
+        Object.assign(tx.session, { client });
+        return work(tx, () => andThen(stop?.(), (own) => withClient(tx, Object(own))), limit);
+      });
+    return { transaction: (work, config) => db.transaction((tx) => watch(tx as Drizzle, work), config) };
+  }
+  if (dialect === 'sqlite' && hasMethods<SqliteConnection>(pool, ['prepare', 'exec', 'pragma']))
+    return { transaction: (work, config) => db.transaction(guardSqlite(pool, work), config) };
   if (dialect !== 'mysql') return { transaction: (work, config) => db.transaction(work, config) };
   if (!isMysqlPool(pool))
     throw new TypeError(
@@ -105,11 +118,13 @@ function begin(session: Session, client: GatedClient, config: unknown): Promise<
 }
 
 function commit(db: Drizzle, client: GatedClient): unknown {
-  return Object.create(db.$primary ?? db, { session: { value: replaceClient(db.session, client) } }).execute(
-    'commit',
-  );
+  return withClient(db.$primary ?? db, client).execute('commit');
 }
 
-function replaceClient(session: Session, client: GatedClient): Session {
+function withClient(db: Drizzle, client: object): Drizzle {
+  return Object.create(db, { session: { value: replaceClient(db.session, client) } });
+}
+
+function replaceClient(session: Session, client: object): Session {
   return Object.assign(Object.create(session), { client });
 }

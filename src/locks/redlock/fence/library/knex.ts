@@ -5,6 +5,7 @@
 import { TransactionFence } from '../transaction/transaction-fence.ts';
 import { closeConnection, type RawConnection } from './close-connection.ts';
 import { type OrmFenceOptions, parseOrmOptions } from './option.ts';
+import { guardPgClient } from './pg-guard.ts';
 import { SessionSeal } from './session-seal.ts';
 import { type ArgumentOf, checkShape, type TxOf, type WithMethods, type Work } from './shape.ts';
 
@@ -101,6 +102,7 @@ async function runOnOwnConnection(
   work: Work<Queryable>,
 ): Promise<void> {
   const connection = await knex.client.acquireConnection();
+  const guard = seal === undefined ? guardPgClient(connection) : undefined;
   let rollback: Promise<unknown> | undefined;
   let running: RunningTransaction;
   const raw = (sql: string) => skipPostProcessing(knex.raw(sql).connection(connection));
@@ -115,7 +117,7 @@ async function runOnOwnConnection(
     };
     tx.commit = (value) => end(() => commit(value));
     tx.rollback = (error) => (rollback ??= end(() => rollBack(error)));
-    return work(tx, () => {
+    return (guard?.wrap(work) ?? work)(tx, () => {
       if (running._completed) return undefined;
       isStopped = true;
       running._completed = true;
@@ -130,6 +132,7 @@ async function runOnOwnConnection(
     hasEnded = (await rollback) !== undefined;
     throw error;
   } finally {
+    guard?.remove();
     const isClean = hasEnded && (await (seal?.lift(raw) ?? true));
     if (!isClean) {
       await closeConnection(connection);

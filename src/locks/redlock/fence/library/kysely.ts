@@ -1,5 +1,6 @@
 /** The fence for Kysely, which refuses late statements by itself, and closes a pg client whose rollback has failed. */
 import { TransactionFence } from '../transaction/transaction-fence.ts';
+import { EndGuard } from './end-guard.ts';
 import {
   type IsolationOptions,
   type OrmFenceOptions,
@@ -7,6 +8,7 @@ import {
   parseOrmOptions,
 } from './option.ts';
 import { isPgPool } from './pooled-transaction.ts';
+import { replaceMethod } from './replace-method.ts';
 import { SessionSeal } from './session-seal.ts';
 import { checkShape, type ResultOf, type TxOf, type WithMethods, type Work } from './shape.ts';
 import { createEndedError } from './statement-gate.ts';
@@ -84,6 +86,7 @@ export function kyselyFence(db: unknown, options: KyselyFenceOptions): unknown {
       const level = parseIsolationLevel(txOptions);
       const start = (on: Kysely) =>
         level === undefined ? on.transaction() : on.transaction().setIsolationLevel(level);
+      if (settings.dialect === 'postgres') return start(kysely).execute((tx) => runGuarded(tx, work));
       if (seal === undefined) return start(kysely).execute(work);
       return kysely
         .connection()
@@ -122,10 +125,34 @@ async function runSealed(
   }
 }
 
+async function runGuarded(tx: Transaction, work: Work<Queryable>): Promise<void> {
+  const guard = new EndGuard();
+  const connection = await tx.getExecutor().provideConnection(async (lent) => lent);
+  const bypass = { executeQuery: connection.executeQuery.bind(connection) };
+  const restore = replaceMethod(
+    connection,
+    'executeQuery',
+    (...args: Parameters<Queryable['executeQuery']>) =>
+      guard.send(() => bypass.executeQuery(...args), isHarmless),
+  );
+  await runUntilCommit(
+    tx,
+    guard.wrap(work, (isOpen) => isOpen((sql) => send(bypass, sql))),
+    restore,
+  );
+}
+
+/** Kysely returns the tag of `COMMIT` and `ROLLBACK` as a row, and nothing for several statements. */
+function isHarmless(reply: unknown): boolean {
+  const { numAffectedRows, rows } = Object(reply);
+  return numAffectedRows !== undefined || (rows.length > 0 && rows[0].command === undefined);
+}
+
 /** Kysely notices by itself that PostgreSQL has aborted a transaction, but not that a deadlock has ended one on MySQL. */
-async function runUntilCommit(tx: Transaction, work: Work<Queryable>): Promise<void> {
+async function runUntilCommit(tx: Transaction, work: Work<Queryable>, unguard?: () => void): Promise<void> {
   let restore: (() => void) | undefined;
   const stop = async (connection: Queryable) => {
+    unguard?.();
     const { executeQuery } = connection;
     restore = () => Object.assign(connection, { executeQuery });
     connection.executeQuery = async (query, options) => {
@@ -141,6 +168,7 @@ async function runUntilCommit(tx: Transaction, work: Work<Queryable>): Promise<v
     await work(tx, () => borrow().catch(() => undefined));
   } catch (error) {
     restore?.();
+    unguard?.();
     throw error;
   }
 }

@@ -1,5 +1,6 @@
 /** The fence for PGlite. */
 import { TransactionFence } from '../transaction/transaction-fence.ts';
+import { EndGuard, hasHarmlessTag } from './end-guard.ts';
 import { assertNoTransactionOptions, type DriverFenceOptions, parseDriverOptions } from './option.ts';
 import { checkShape, type TxOf, type WithMethods, type Work } from './shape.ts';
 import { StatementGate } from './statement-gate.ts';
@@ -45,10 +46,13 @@ export function pgliteFence(db: unknown, options?: DriverFenceOptions): unknown 
 
 function runGated(tx: Queryable, work: Work<Queryable>): Promise<unknown> {
   const gate = new StatementGate();
+  const guard = new EndGuard();
   const bypass = { query: tx.query.bind(tx) };
   for (const name of ['query', 'sql', 'exec', 'rollback']) {
     const send = Reflect.get(tx, name);
-    Reflect.set(tx, name, (...args: unknown[]) => gate.admit(() => send.apply(tx, args)));
+    Reflect.set(tx, name, (...args: unknown[]) =>
+      gate.admit(() => guard.send(() => send.apply(tx, args), hasHarmlessTag)),
+    );
   }
-  return work(tx, () => gate.stop(bypass));
+  return guard.wrap(work, (isOpen) => isOpen(bypass.query))(tx, () => gate.stop(bypass));
 }

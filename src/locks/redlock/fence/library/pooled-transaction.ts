@@ -1,6 +1,7 @@
 /** Runs a transaction on a connection of a pg or mysql2 pool, and only returns that connection if it is known to be clean. */
-import { isThenable } from '../../../../base/input/value-kind.ts';
+import { andThen } from '../transaction/maybe-async.ts';
 import { INTACT } from '../transaction/option.ts';
+import { guardPgClient } from './pg-guard.ts';
 import type { SessionSeal } from './session-seal.ts';
 import type { Work } from './shape.ts';
 import { createEndedError, StatementGate } from './statement-gate.ts';
@@ -41,14 +42,12 @@ export interface PooledConnection {
   readonly client: GatedClient;
   /** Sends a statement past the gate. */
   readonly send: Send;
+  guard?<Tx>(work: Work<Tx>): Work<Tx>;
   /** Whether the replies so far show that the transaction is still open. */
   isIntact(): boolean;
   /** Sends `COMMIT` or `ROLLBACK` past the gate, and releases or closes the connection. */
   end(sql: 'COMMIT' | 'ROLLBACK'): Promise<void>;
 }
-
-/** PostgreSQL's tags for the common commands that can't end a transaction, unless they fail. */
-const HARMLESS_COMMANDS = ['BEGIN', 'SELECT', 'INSERT', 'UPDATE', 'DELETE', 'MERGE', 'SET'];
 
 /** A `Client` has the same methods as a `Pool`. */
 export function isPgPool(value: unknown): value is PgPool {
@@ -63,18 +62,17 @@ export function isMysqlPool(value: unknown): value is MysqlPool {
 
 /** @param begin starts the transaction through the client, and returns the callback's `tx` */
 export async function runPooledTransaction<Tx>(
-  { gate, client, send, isIntact, end }: PooledConnection,
+  { gate, client, send, isIntact, guard = (each) => each, end }: PooledConnection,
   begin: (client: GatedClient) => Promise<Tx>,
   work: Work<Tx>,
 ): Promise<void> {
   // The fence calls `query` on a driver's `tx`, and `execute` on Drizzle's.
   const bypass = { query: send, execute: send } as Tx;
-  const stop = async () => {
-    const tx = await gate.stop(bypass);
-    return isIntact() ? INTACT : tx;
-  };
+  const guarded = guard<Tx>((tx, stop, limit) =>
+    work(tx, () => andThen(stop?.(), (own) => (isIntact() ? INTACT : own)), limit),
+  );
   try {
-    await gate.closeAfter(async () => work(await begin(client), stop));
+    await gate.closeAfter(async () => guarded(await begin(client), () => gate.stop(bypass)));
   } catch (error) {
     // If the rollback fails, closing the connection has the same effect.
     await Promise.allSettled([end('ROLLBACK')]);
@@ -91,11 +89,12 @@ function sendCommit(client: GatedClient): unknown {
 export async function borrowFromPg(pool: PgPool, commit = sendCommit): Promise<PooledConnection> {
   const connection = await pool.connect();
   const gate = new StatementGate();
-  let isIntact = true;
-  const doubt = () => void (isIntact = false);
+  const guard = guardPgClient(connection);
+  let isConnected = true;
+  const doubt = () => void (isConnected = false);
   // Without a listener, a lost connection would crash the process. The next statement reports it.
   connection.on('error', doubt);
-  const send: Send = (...args) => watchReply(connection.query(...args), doubt);
+  const send: Send = (...args) => connection.query(...args);
   return {
     gate,
     client: {
@@ -109,8 +108,10 @@ export async function borrowFromPg(pool: PgPool, commit = sendCommit): Promise<P
       },
     },
     send,
-    isIntact: () => isIntact,
+    guard: guard.wrap,
+    isIntact: () => isConnected && guard.isIntact(),
     async end(sql) {
+      guard.remove();
       try {
         await (sql === 'COMMIT' ? commit({ query: send }) : send(sql));
       } catch (error) {
@@ -122,16 +123,6 @@ export async function borrowFromPg(pool: PgPool, commit = sendCommit): Promise<P
       connection.release(false);
     },
   };
-}
-
-/** Calls `doubt` before the reply is passed on, unless it rules out the transaction's end. A cursor or a callback hides its reply. */
-function watchReply(reply: Promise<unknown>, doubt: () => void): Promise<unknown> {
-  const check = (results: unknown) => {
-    if (![results].flat().every((result) => HARMLESS_COMMANDS.includes(Object(result).command))) doubt();
-  };
-  if (isThenable(reply as unknown)) reply.then(check, doubt);
-  else doubt();
-  return reply;
 }
 
 export async function borrowFromMysql(

@@ -9,11 +9,8 @@ import {
   parseDriverOptions,
   parseIsolationLevel,
 } from './option.ts';
+import { type Sql as Queryable, runWatched, sendUnchanged } from './postgres-js-guard.ts';
 import { checkShape, type TxOf, type WithMethods, type Work } from './shape.ts';
-
-interface Queryable {
-  unsafe(sql: string): { transform?(isEnabled: false): unknown };
-}
 
 interface Postgres extends Queryable {
   begin(mode: string, work: Work<Queryable>): Promise<unknown>;
@@ -72,13 +69,10 @@ function createFence(db: Postgres, settings: DriverFenceOptions): unknown {
   return new TransactionFence<Queryable, IsolationOptions>({
     ...settings,
     dialect: 'postgres',
-    query(text, tx = db) {
-      const query = tx.unsafe(text);
-      return query.transform?.(false) ?? query;
-    },
+    query: (text, tx = db) => sendUnchanged(tx, text),
     transaction(work, txOptions) {
       const level = parseIsolationLevel(txOptions);
-      return db.begin(level === undefined ? '' : `isolation level ${level}`, work);
+      return db.begin(level === undefined ? '' : `isolation level ${level}`, (tx) => runWatched(tx, work));
     },
   });
 }

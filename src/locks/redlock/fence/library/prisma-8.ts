@@ -13,7 +13,7 @@ interface Queryable {
 interface Client extends Queryable {
   readonly raw: { sql(strings: readonly string[]): { affectedCount(): { build(): unknown } } };
   transaction(work: Work<Queryable>, options: unknown): Promise<unknown>;
-  runtime(): unknown;
+  runtime(): { connection(): Promise<Queryable & { release(): Promise<void> }> };
 }
 
 export function adaptPrisma8(prisma: unknown, settings: OrmFenceOptions): Adapter<Queryable, unknown> {
@@ -21,10 +21,16 @@ export function adaptPrisma8(prisma: unknown, settings: OrmFenceOptions): Adapte
   const db = checkShape<Client>(prisma, ['query', 'transaction', 'runtime'], message);
   if (settings.dialect !== 'postgres')
     throw new TypeError("with Prisma 8, prismaFence only supports the dialect 'postgres'");
+  // Unlike `returnsRow`, this plan declares no columns, so `query` returns the driver's rows.
+  const send = (sql: string, through: Queryable) => through.query(db.raw.sql([sql]).affectedCount().build());
   return {
     ...settings,
-    // Unlike `returnsRow`, this plan declares no columns, so `query` returns the driver's rows.
-    query: (sql, tx = db) => tx.query(db.raw.sql([sql]).affectedCount().build()),
+    async query(sql, tx) {
+      if (tx !== undefined) return send(sql, tx);
+      // On a client with one connection, `db.query` would join whichever transaction is open. This waits for it to end.
+      const connection = await db.runtime().connection();
+      return Promise.try(send, sql, connection).finally(() => connection.release());
+    },
     transaction: (work, options) => db.transaction((tx) => work(tx), options),
   };
 }

@@ -4,16 +4,16 @@
  * An operation such as a nested write sends several statements. If Prisma rolls back in between, after an error or its `timeout`,
  * the rest commit by themselves (prisma/orm#29762). So the rollback waits for the running operations, and the adapter keeps the time.
  *
- * Prisma releases its connections by itself, so a MySQL session can't be sealed. Instead, operations run one at a time, and each
- * that may have ended the transaction is followed by a check.
+ * Prisma releases its connections by itself, so a MySQL session can't be sealed. An end guard protects it instead, as on PostgreSQL.
  */
 import type { Host } from '../../../../base/host/host.ts';
 import type { World } from '../../../../base/world.ts';
 import type { Scopes } from '../../scheduling/scopes.ts';
-import { COMMON_SQL, MYSQL_SQL } from '../transaction/dialect.ts';
+import { COMMON_SQL, MYSQL_SQL, type SqlDialect } from '../transaction/dialect.ts';
 import type { LimitCallback } from '../transaction/option.ts';
+import { EndGuard } from './end-guard.ts';
 import type { Work } from './shape.ts';
-import { createEndedError, StatementGate } from './statement-gate.ts';
+import { StatementGate } from './statement-gate.ts';
 
 export interface Queryable {
   $queryRawUnsafe(sql: string): PromiseLike<unknown>;
@@ -45,13 +45,11 @@ export interface PrismaClient extends Queryable {
   $transaction(work: Work<Queryable>, config: PrismaConfig | undefined): Promise<unknown>;
 }
 
-/** The sender of a statement that isn't the user's. A check bypasses the gate and the queue. */
-export type Sender = 'fence' | 'check';
-
 interface PrismaContext {
   readonly client: PrismaClient;
-  readonly senders: Scopes<Sender>;
-  readonly isMysql: boolean;
+  /** A check runs in one of these scopes, and bypasses the gate and the guard. */
+  readonly checks: Scopes<true>;
+  readonly dialect: SqlDialect;
   readonly world: World;
   readonly host: Host;
 }
@@ -63,9 +61,8 @@ const TIMEOUT_CODE = 'P2028';
 export class PrismaTransaction {
   readonly #context: PrismaContext;
   readonly #gate = new StatementGate();
+  readonly #guard = new EndGuard();
   #tx: Queryable | undefined;
-  #queue: Promise<unknown> = Promise.resolve();
-  #hasEnded = false;
   #timeout: Error | undefined;
 
   constructor(context: PrismaContext) {
@@ -73,16 +70,18 @@ export class PrismaTransaction {
   }
 
   run(work: Work<Queryable>, config: PrismaConfig | undefined): Promise<unknown> {
-    const { client } = this.#context;
+    const { client, dialect } = this.#context;
     const { adapter, transactionOptions } = client._engineConfig ?? {};
     // Without a driver adapter, the transaction runs in Prisma's engine or service, which limits the timeout.
     const timeoutMs = adapter && (config?.timeout ?? transactionOptions?.timeout);
     const limit: LimitCallback = (callback) => (timeoutMs ? this.#limit(callback, timeoutMs) : callback());
     const stop = () => this.#gate.stop({ $queryRawUnsafe: (sql: string) => this.#sendCheck(sql) });
-    const body = async (tx: Queryable) => {
+    const guarded = this.#guard.wrap(work, (isOpen) =>
+      dialect === 'mysql' ? this.#rejectsTransaction() : isOpen((sql) => this.#sendCheck(sql)),
+    );
+    const body = (tx: Queryable) => {
       this.#tx = tx;
-      await this.#gate.closeAfter(() => work(tx, stop, limit));
-      if (this.#hasEnded) throw createEndedError();
+      return this.#gate.closeAfter(() => (dialect === 'sqlite' ? work : guarded)(tx, stop, limit));
     };
     return client
       .$extends({ query: { $allOperations: (operation) => this.#intercept(operation) } })
@@ -109,41 +108,25 @@ export class PrismaTransaction {
 
   async #intercept(operation: Operation): Promise<unknown> {
     if (operation.__internalParams?.transaction?.kind === 'batch') throw createBatchError();
-    const { isMysql, senders } = this.#context;
+    const { dialect, checks } = this.#context;
     const send = async () => operation.query(operation.args);
-    const [sender] = senders.enclosing();
-    if (sender === 'check') return send();
-    if (!isMysql) return this.#gate.admit(send);
-    return this.#gate.admit(() =>
-      this.#enqueue(sender === 'fence' ? send : () => this.#sendAndCheck(operation)),
-    );
+    if (checks.enclosing().length > 0) return send();
+    // Only a failure, such as a deadlock, or a raw statement can end the transaction. On PostgreSQL, none that has rows does.
+    const isHarmless = (reply: unknown) =>
+      operation.model !== undefined ||
+      (dialect === 'postgres' && (Array.isArray(reply) ? reply.length : Number(reply)) > 0);
+    return this.#gate.admit(() => this.#guard.send(send, isHarmless));
   }
 
-  #enqueue(send: () => Promise<unknown>): Promise<unknown> {
-    const reply = this.#queue.then(send);
-    this.#queue = Promise.allSettled([reply]);
-    return reply;
-  }
-
-  /** Only a failure, such as a deadlock, or a raw statement, such as `TRUNCATE`, can end the transaction. */
-  async #sendAndCheck({ model, args, query }: Operation): Promise<unknown> {
-    if (this.#hasEnded) throw createEndedError();
-    const [result] = await Promise.allSettled([query(args)]);
-    if (model === undefined || result.status === 'rejected')
-      this.#hasEnded = await this.#isOutsideTransaction();
-    if (result.status === 'rejected') throw result.reason;
-    return result.value;
-  }
-
-  async #isOutsideTransaction(): Promise<boolean> {
+  async #rejectsTransaction(): Promise<boolean> {
     const [result] = await Promise.allSettled([
       this.#context.host.runCheck(() => this.#sendCheck(MYSQL_SQL.rejectTransaction)),
     ]);
-    return result.status === 'fulfilled';
+    return result.status === 'rejected';
   }
 
   #sendCheck(sql: string): Promise<unknown> {
-    return this.#context.senders.run('check', async () => this.#tx?.$queryRawUnsafe(sql));
+    return this.#context.checks.run(true, async () => this.#tx?.$queryRawUnsafe(sql));
   }
 }
 

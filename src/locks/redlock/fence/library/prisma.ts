@@ -10,7 +10,6 @@ import {
   type PrismaConfig,
   PrismaTransaction,
   type Queryable,
-  type Sender,
 } from './prisma-transaction.ts';
 import { type ArgumentOf, checkShape, hasMethods, type TxOf, type WithMethods } from './shape.ts';
 
@@ -43,11 +42,10 @@ export function prismaFence(prisma: unknown, options: OrmFenceOptions): unknown 
     'prismaFence needs a PrismaClient, not a transaction',
   );
   assertNoQueryTimeout(client);
-  const senders = new Scopes<Sender>();
   const context = {
     client,
-    senders,
-    isMysql: settings.dialect === 'mysql',
+    checks: new Scopes<true>(),
+    dialect: settings.dialect,
     world: new RealWorld(),
     host: resolveHost(),
   };
@@ -57,10 +55,7 @@ export function prismaFence(prisma: unknown, options: OrmFenceOptions): unknown 
     // An extension can replace `$transaction`.
     endsWithCommit: () =>
       client._extensions !== undefined && !client._extensions.getAllClientExtensions()?.$transaction,
-    query: (sql, tx) =>
-      tx === undefined || !context.isMysql
-        ? (tx ?? client).$queryRawUnsafe(sql)
-        : senders.run('fence', async () => tx.$queryRawUnsafe(sql)),
+    query: (sql, tx = client) => tx.$queryRawUnsafe(sql),
     transaction: (work, config) => new PrismaTransaction(context).run(work, config),
   });
 }

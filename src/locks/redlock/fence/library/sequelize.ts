@@ -4,6 +4,7 @@
  */
 import { TransactionFence } from '../transaction/transaction-fence.ts';
 import { type OrmFenceOptions, parseOrmOptions } from './option.ts';
+import { guardPgClient } from './pg-guard.ts';
 import { SessionSeal } from './session-seal.ts';
 import { type ArgumentOf, checkShape, type ResultOf, type WithMethods, type Work } from './shape.ts';
 import { createEndedError } from './statement-gate.ts';
@@ -11,6 +12,7 @@ import { createEndedError } from './statement-gate.ts';
 interface Transaction {
   /** While this is set, Sequelize refuses statements, and names it in its error. */
   finished?: string | undefined;
+  readonly connection: object;
   readonly savepoints: Transaction[];
   readonly _afterCommitHooks?: readonly unknown[];
   commit(): Promise<void>;
@@ -79,8 +81,14 @@ export function sequelizeFence(sequelize: unknown, options: OrmFenceOptions): un
         const cleanUp = tx.cleanup.bind(tx);
         if (seal !== undefined)
           tx.cleanup = () => void (release ??= liftAndRelease({ db, tx, seal }, cleanUp));
+        const guard = settings.dialect === 'postgres' ? guardPgClient(tx.connection) : undefined;
+        if (guard !== undefined)
+          tx.cleanup = () => {
+            guard.remove();
+            cleanUp();
+          };
         try {
-          await work(tx, () => stopStatements(tx));
+          await (guard?.wrap(work) ?? work)(tx, () => stopStatements(tx));
         } finally {
           finishSavepoints(tx);
         }

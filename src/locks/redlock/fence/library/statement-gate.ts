@@ -54,6 +54,6 @@ export class StatementGate {
 
 export function createEndedError(): Error {
   return new Error(
-    "this statement wasn't sent, because its fenced transaction has ended. Await every statement inside the callback of entry.transaction",
+    "this statement wasn't sent, because its fenced transaction has ended. Await every statement inside the callback of entry.transaction, and don't commit or roll back through tx",
   );
 }

@@ -11,6 +11,7 @@ import {
   parseIsolationLevel,
   parseOrmOptions,
 } from './option.ts';
+import { guardPgClient } from './pg-guard.ts';
 import { SessionSeal } from './session-seal.ts';
 import { checkShape, type WithMethods, type Work } from './shape.ts';
 import { StatementGate } from './statement-gate.ts';
@@ -116,7 +117,9 @@ class RunnerTransaction {
     try {
       await this.#gate.closeAfter(async () => {
         await runner.startTransaction(isolationLevel);
-        await work(runner.manager, () => this.#gate.stop({ query: this.#send }));
+        const guard = this.#seal === undefined ? guardPgClient(await runner.connect()) : undefined;
+        const stop = () => this.#gate.stop({ query: this.#send });
+        await (guard?.wrap(work) ?? work)(runner.manager, stop).finally(guard?.remove);
       });
       await this.#endings.run(this, () => runner.commitTransaction());
       // TypeORM has only released the savepoint of a nested transaction.

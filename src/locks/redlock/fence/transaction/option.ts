@@ -42,8 +42,11 @@ export type StopStatements<Tx> = () => MaybeAsync<Tx | undefined | typeof INTACT
 
 export const INTACT = /* @__PURE__ */ Symbol('intact');
 
+/** Asks PostgreSQL through `send` whether the fence's transaction is still open. Rejects if a transaction is aborted. */
+export type IsOpen = (send: (sql: string) => unknown) => Promise<boolean>;
+
 /** Runs the user's callback, and may fail before that has finished. */
-export type LimitCallback = <T>(callback: () => MaybeAsync<T>) => MaybeAsync<T>;
+export type LimitCallback = <T>(callback: () => MaybeAsync<T>, isOpen: IsOpen) => MaybeAsync<T>;
 
 /** The fence's callback for a transaction. */
 export type Work<Tx, Result = Promise<unknown>> = (

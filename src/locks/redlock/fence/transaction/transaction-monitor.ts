@@ -7,7 +7,7 @@
  */
 import type { Host } from '../../../../base/host/host.ts';
 import { walkCauseChain } from '../../failure/cause-chain.ts';
-import { COMMON_SQL, DIALECTS, type LockedMark, MYSQL_SQL } from './dialect.ts';
+import { COMMON_SQL, DIALECTS, type LockedMark, MYSQL_SQL, SQLITE_CHECKPOINT } from './dialect.ts';
 import { type MarkTable, parseRows } from './mark-table.ts';
 import { andThen, type MaybeAsync } from './maybe-async.ts';
 import type { Adapter } from './option.ts';
@@ -23,14 +23,14 @@ const REFUSED_COMMIT_ERROR_NUMBERS = [1_213, 1_020, 1_205, 1_290];
 const OUTCOME_TIMEOUT_MS = 5_000;
 
 export interface TransactionMonitor<Tx> {
-  /** Whether the monitor can tell that a transaction has ended before its callback threw. */
-  readonly detectsEarlyEnd: boolean;
   /** Sends the monitor's first statements together with those of `alongside`, and returns the result of the latter. */
   start<T>(tx: Tx, alongside: () => MaybeAsync<T>): MaybeAsync<T>;
   /** Call it once, when the callback has returned. Rejects with the driver's error if the transaction is aborted. */
-  isOpen(tx: Tx, mark: LockedMark): MaybeAsync<boolean>;
-  /** Call it instead of `isOpen` if the callback has thrown `error`. */
-  hasEndedBefore(error: unknown, tx: Tx, mark: LockedMark): MaybeAsync<boolean>;
+  isOpen(tx: Tx, mark: LockedMark, send?: (sql: string) => unknown): MaybeAsync<boolean>;
+  /** Call it instead of `isOpen` if the callback has thrown `error`. Resolves to undefined if only `hasCommitted` can tell. */
+  hasEndedBefore(error: unknown, tx: Tx, mark: LockedMark): Promise<boolean | undefined>;
+  /** Whether the database shows, after the rollback, that the callback has committed the transaction. Never rejects. */
+  hasCommitted(mark: LockedMark): MaybeAsync<boolean>;
   /** Whether the database confirms that a transaction whose commit has failed wrote nothing. Never rejects. */
   isRolledBack(mark: LockedMark, error: unknown, tx: Tx): MaybeAsync<boolean>;
 }
@@ -42,24 +42,34 @@ export function createMonitor<Tx>(
   host: Host,
   setup: MysqlSetup<Tx>,
 ): TransactionMonitor<Tx> {
-  const { selectIfOpen, selectIfRolledBack } = DIALECTS[table.dialectName];
-  if (!selectIfOpen || !selectIfRolledBack) return createMysqlMonitor(table, host, setup);
-  const findsRow = (sql: string, tx?: Tx) =>
-    host.runCheck(() => andThen(table.send(sql, tx), (result) => parseRows(result).length > 0));
-  const isOpen = (tx: Tx, mark: LockedMark) => findsRow(selectIfOpen(table.name, mark), tx);
+  const { selectIfOpen, selectIfRolledBack, selectIfCommitted } = DIALECTS[table.dialectName];
+  if (!selectIfOpen || !selectIfRolledBack || !selectIfCommitted)
+    return createMysqlMonitor(table, host, setup);
+  const findsRow = (send: () => unknown) =>
+    host.runCheck(() => andThen(send(), (result) => parseRows(result).length > 0));
+  const isOpen = (tx: Tx, mark: LockedMark, send = (sql: string) => table.send(sql, tx)) =>
+    findsRow(() => send(selectIfOpen(table.name, mark)));
+  const confirms = (sql: string) => {
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const timer = host.setWatchdog(() => resolve(false), OUTCOME_TIMEOUT_MS);
+    Promise.try(findsRow, () => table.send(sql)).then(resolve, () => resolve(false));
+    return promise.finally(() => timer.cancel());
+  };
   return {
-    // On SQLite, an error such as a full disk rolls back by itself.
-    detectsEarlyEnd: table.dialectName === 'postgres',
     start: (_, alongside) => alongside(),
     isOpen,
-    // The check fails if the transaction is aborted or the connection is lost, and both roll back.
-    hasEndedBefore: async (_, tx, mark) => !(await Promise.try(isOpen, tx, mark).catch(() => true)),
-    isRolledBack(mark) {
-      const { promise, resolve } = Promise.withResolvers<boolean>();
-      const timer = host.setWatchdog(() => resolve(false), OUTCOME_TIMEOUT_MS);
-      Promise.try(findsRow, selectIfRolledBack(table.name, mark)).then(resolve, () => resolve(false));
-      return promise.finally(() => timer.cancel());
+    async hasEndedBefore(_, tx, mark) {
+      // On SQLite, an error such as a full disk rolls back by itself.
+      if (table.dialectName === 'sqlite')
+        return (await host.runCheck(() => table.accepts(SQLITE_CHECKPOINT, tx))) ? undefined : false;
+      // The check fails in an aborted transaction, which may be one that the callback has started after a commit.
+      return Promise.try(isOpen, tx, mark).then(
+        (answer) => !answer,
+        () => undefined,
+      );
     },
+    hasCommitted: (mark) => confirms(selectIfCommitted(table.name, mark)),
+    isRolledBack: (mark) => confirms(selectIfRolledBack(table.name, mark)),
   };
 }
 
@@ -90,7 +100,6 @@ function createMysqlMonitor<Tx>(
   const prepare = (send: (sql: string) => unknown) =>
     Promise.all([seal?.(send), usesSavepoint && send(MYSQL_SQL.savepoint)]);
   return {
-    detectsEarlyEnd: true,
     async start(tx, alongside) {
       // A driver that pipelines sends all of this in one round trip. Nothing may still be running when a failure is thrown.
       const [prepared, result] = await Promise.allSettled([
@@ -105,6 +114,7 @@ function createMysqlMonitor<Tx>(
     // A conflict or a lost connection has rolled back, and applications recognise them by the driver's error.
     hasEndedBefore: async (error, tx) =>
       !hasErrorNumber(error, CONFLICT_ERROR_NUMBERS) && !(await isOpen(tx)) && accepts(COMMON_SQL.ping, tx),
+    hasCommitted: () => false,
     isRolledBack: (_, error, tx) =>
       hasErrorNumber(error, REFUSED_COMMIT_ERROR_NUMBERS) && endsWithCommit?.(tx, error) === true,
   };

@@ -44,7 +44,7 @@ const UNSAFE_CALLBACKS = {
   'is overtaken by a failure': afterWrite((tx) => {
     branch = tx`SELECT 1`.then(() => violate(tx)).catch(ignore);
   }),
-  'sends COMMIT': afterWrite((tx) => tx`COMMIT`),
+  'sends COMMIT': afterWrite((tx) => tx`COMMIT`.then(() => write(tx, 2))),
   'loses its connection': afterWrite(async (tx) => {
     await tx`SELECT pg_terminate_backend(pg_backend_pid())`.catch(ignore);
     await write(tx, 2).catch(ignore);

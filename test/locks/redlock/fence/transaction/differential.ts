@@ -30,7 +30,7 @@ interface Scenario {
   readonly steps: readonly Step[];
   readonly isSerializable?: true;
   /** Whether the library's own transaction fails. This shows that the scenario does what its title says. */
-  readonly fails: boolean;
+  readonly fails: boolean | ((library: string) => boolean);
 }
 
 const READ = 'SELECT amount AS paid_amount FROM ledger ORDER BY amount';
@@ -45,6 +45,16 @@ const DEFERRED: Scenario = {
 const fail = () => {
   throw FAILURE;
 };
+
+/** Runs a step, and ignores its error. */
+function tolerate(step: string | number): Step {
+  return ({ send, write }) => {
+    try {
+      const reply: Untyped = typeof step === 'number' ? write(step) : send(step);
+      return reply.then(ignore, ignore);
+    } catch {}
+  };
+}
 
 const SCENARIOS: readonly Scenario[] = [
   COMMITS,
@@ -63,6 +73,13 @@ const SCENARIOS: readonly Scenario[] = [
     dialects: ['postgres', 'sqlite'],
     steps: [1, 'SAVEPOINT own', 2, 'ROLLBACK TO own', 3, READ],
     fails: false,
+  },
+  {
+    title: 'recovers from an error through a savepoint',
+    dialects: ['postgres'],
+    steps: [1, 'SAVEPOINT own', tolerate(DUPLICATE), 'ROLLBACK TO own', 3, READ],
+    // postgres.js rethrows every error that wasn't raised inside its own `savepoint`.
+    fails: (name) => name.endsWith('postgres.js'),
   },
   {
     title: 'has a write skew, which fails its commit',
@@ -305,7 +322,9 @@ export function testDifferences(library: Library): void {
     it.each(SCENARIOS.filter(fits))('has the same outcome if the callback $title', async (scenario) => {
       const options = scenario.isSerializable && toSerializable(name);
       const { error } = await new Comparison(library).expectEqual(scenario.steps, options);
-      expect(error !== undefined, String(error)).toBe(scenario.fails);
+      expect(error !== undefined, String(error)).toBe(
+        typeof scenario.fails === 'boolean' ? scenario.fails : scenario.fails(name),
+      );
     });
 
     for (const variant of VARIANTS.filter((each) => each.appliesTo(library)))
@@ -319,6 +338,8 @@ export function testDifferences(library: Library): void {
       });
 
     if (dialect === 'postgres') testIgnoredFailures(library);
+    if (dialect !== 'mysql') testEarlyEnds(library);
+    if (name === 'Prisma 8') testOneConnection(library);
     if (dialect === 'mysql') testRefusedCommits(library);
     if (dialect === 'sqlite') testSqlite(library);
     if (name.startsWith('Prisma')) testTimeouts(library);
@@ -347,6 +368,91 @@ function testIgnoredFailures(library: Library): void {
     const { error, amounts } = await new Comparison(library).runFenced([1, step]);
     expect(Object(error).name).not.toBe('OutcomeUnknown');
     expect(amounts).toEqual(error === undefined ? [1] : []);
+  });
+}
+
+/** Whether the adapter can see that a statement has ended the transaction, and stop the next one. */
+function showsEnd({ name, dialect }: Library): boolean {
+  return dialect === 'sqlite' ? ['better-sqlite3', 'Drizzle'].includes(name) : name !== 'Prisma 8';
+}
+
+/** The library's own transaction lets the later statements commit by themselves, when a stale holder could send them. */
+function testEarlyEnds(library: Library): void {
+  const { name, dialect } = library;
+  // On SQLite, some libraries never recover from a failed rollback.
+  const open = async () =>
+    new Comparison(library, await openVariant(library, dialect === 'sqlite' ? { config: {} } : {}));
+  const expectUnknown = async (steps: readonly Step[], expected: readonly number[]) => {
+    const { error, amounts } = await (await open()).runFenced(steps);
+    expect([Object(error).name, amounts], String(error)).toEqual(['OutcomeUnknown', expected]);
+  };
+
+  it('reports an unknown outcome if the callback commits and then throws', () =>
+    expectUnknown([1, 'COMMIT', fail], [1]));
+
+  if (dialect === 'postgres')
+    it.each([
+      ['throws', DUPLICATE],
+      ['catches', tolerate(DUPLICATE)],
+    ])("reports an unknown outcome if the callback commits, and %s its next transaction's error", (_, last) =>
+      expectUnknown([1, 'COMMIT', tolerate('BEGIN'), last], [1]),
+    );
+
+  if (name === 'pg')
+    it('reports an unknown outcome if one query commits, and then fails in its next transaction', () =>
+      expectUnknown([1, `COMMIT; BEGIN; ${DUPLICATE}`], [1]));
+
+  if (!showsEnd(library)) return;
+
+  it.each([['COMMIT', [1]], ...(dialect === 'postgres' ? [['ROLLBACK', []] as [string, number[]]] : [])])(
+    'refuses the writes that follow %s',
+    async (sql, committed) => {
+      expect((await (await open()).runOwn([1, sql, 2])).amounts).toEqual([...committed, 2]);
+      await expectUnknown([1, sql, tolerate(2), 3], committed);
+    },
+  );
+
+  if (dialect !== 'postgres') return;
+
+  it('refuses the writes that follow ROLLBACK AND CHAIN, whose reply is that of a savepoint', () =>
+    expectUnknown([1, 'ROLLBACK AND CHAIN', tolerate(2), 'COMMIT'], []));
+
+  if (name.endsWith('postgres.js')) return;
+
+  it('refuses the writes that follow a failed COMMIT', () =>
+    expectUnknown([...DEFERRED.steps, tolerate('COMMIT'), 2], []));
+
+  it('refuses the writes that are queued behind ROLLBACK', async () => {
+    const start = async (query: unknown) => query;
+    const queue: Step = async ({ send, write }) => {
+      const rollback = start(send('ROLLBACK'));
+      // Libraries take different numbers of microtasks to build a query.
+      await new Promise(setImmediate);
+      await Promise.all([rollback, ...[2, 3, 4].map((amount) => start(write(amount)))]);
+    };
+    await expectUnknown([1, queue], []);
+  });
+}
+
+function testOneConnection(library: Library): void {
+  it("doesn't enter inside another name's transaction on a client with one connection", async () => {
+    const { server, stack } = library.getSubject();
+    const client = new (loadDriver('pg').Client)(server.config);
+    await client.connect();
+    onTestFinished(() => client.end());
+    const fence = stack.createFence({}, stack.connectTo?.(client));
+    const [first, second] = [await fence.enter(await acquire('a')), await acquire('b')];
+    await server.select('DELETE FROM ledger');
+    const begun = Promise.withResolvers<void>();
+    const entering = begun.promise.then(() => fence.enter(second));
+    const failing = first.transaction(async (tx) => {
+      begun.resolve();
+      for (const amount of [1, 2, 3, 4, 5]) await stack.write(tx, amount);
+      fail();
+    });
+    await expect(failing).rejects.toBe(FAILURE);
+    await (await entering).transaction((tx) => stack.write(tx, 6));
+    expect(await readAmounts(server)).toEqual([6]);
   });
 }
 
@@ -417,17 +523,11 @@ function testSqlite(library: Library): void {
     expect([describeError(fenced.error), fenced.amounts]).toEqual([describeError(own.error), []]);
   });
 
-  it('reports an unknown outcome if a write commits after a conflict has rolled back', async () => {
-    const swallow: Step = ({ send }) => {
-      try {
-        const reply: Untyped = send(CONFLICT);
-        return reply.catch(ignore);
-      } catch {}
-    };
-    const { error, amounts } = await (await reopen()).runFenced([1, swallow, 2]);
-    // Kysely refuses the second write.
+  it('refuses a write that follows the rollback of a conflict, or reports an unknown outcome', async () => {
+    const { error, amounts } = await (await reopen()).runFenced([1, tolerate(CONFLICT), 2]);
+    const refusal = name === 'Kysely' ? 'AbortedTransactionError' : 'Error';
     expect([Object(error).name, amounts]).toEqual(
-      name === 'Kysely' ? ['AbortedTransactionError', []] : ['OutcomeUnknown', [2]],
+      name === 'Kysely' || showsEnd(library) ? [refusal, []] : ['OutcomeUnknown', [2]],
     );
   });
 

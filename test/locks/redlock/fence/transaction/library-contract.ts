@@ -4,7 +4,7 @@ import { OutcomeUnknown, type SqlDialect } from '../../../../../src/redlock.ts';
 import { loadDriver } from '../../../../support/race/other-databases.ts';
 import { createLocks } from './contract.ts';
 import { FAILURE, ignore, readAmounts, runFenced, type Subject } from './outcome-contract.ts';
-import { toSerializable } from './own-api.ts';
+import { toSerializable, type Untyped } from './own-api.ts';
 import type { Stack } from './stacks.ts';
 
 export interface Library {
@@ -22,6 +22,7 @@ const TRAPS: Readonly<Record<string, (library: Library) => void>> = {
   Knex: testKnex,
   Kysely: testKysely,
   pg: testPg,
+  'postgres.js': testPostgresJs,
   mysql2: testMysql2,
 };
 
@@ -182,6 +183,16 @@ function testTypeorm({ dialect, getSubject }: Library): void {
 }
 
 function testSequelize({ getSubject }: Library): void {
+  it("doesn't refuse the connection's next user after the callback has called tx.commit()", async () => {
+    const { stack } = getSubject();
+    const result = await runFenced(getSubject(), async ({ tx, write }) => {
+      await write(1);
+      await (tx as { commit(): Promise<void> }).commit();
+      await Promise.all([2, 3, 4, 5, 6].map((amount) => stack.write(undefined, amount)));
+    });
+    expect(result).toEqual({ error: expect.any(OutcomeUnknown), amounts: [1, 2, 3, 4, 5, 6] });
+  });
+
   it('commits although an unawaited branch asks for a savepoint, as findOrCreate does', async () => {
     const db = getSubject().stack.db as { transaction(options: object): Promise<unknown> };
     let branch: Promise<unknown> | undefined;
@@ -249,6 +260,19 @@ function testPg({ getSubject }: Library): void {
     expect(result).toEqual({ error: expect.any(OutcomeUnknown), amounts: [1] });
   });
 
+  it('runs a cursor, and refuses one that follows a COMMIT', async () => {
+    const submit = (tx: unknown, amount: number) =>
+      Object(tx)
+        .query(new (loadDriver('pg-cursor'))(`INSERT INTO ledger VALUES (${amount})`))
+        .read(10);
+    const { error, amounts } = await runFenced(getSubject(), async ({ tx, send }) => {
+      await submit(tx, 1);
+      await send('COMMIT');
+      await submit(tx, 2);
+    });
+    expect([String(Object(error).cause), amounts]).toEqual([expect.stringContaining("wasn't sent"), [1]]);
+  });
+
   it('refuses a late statement through its callback', async () => {
     let late: Promise<unknown> | undefined;
     const result = await runFenced(getSubject(), async ({ tx, write }) => {
@@ -258,6 +282,19 @@ function testPg({ getSubject }: Library): void {
     });
     expect(result).toEqual({ error: undefined, amounts: [1] });
     expect(String(await late)).toContain("wasn't sent");
+  });
+}
+
+function testPostgresJs({ getSubject }: Library): void {
+  it('recovers from an error in a savepoint, and refuses the writes that follow a COMMIT in one', async () => {
+    const { stack } = getSubject();
+    const result = await runFenced(getSubject(), async ({ tx }) => {
+      const { savepoint } = Object(tx);
+      await savepoint((sql: Untyped) => [sql`LOCK TABLE ledger`, sql`SELECT 1 / 0`]).catch(ignore);
+      await stack.write(tx, 1);
+      await savepoint((sql: Untyped) => sql`COMMIT`.then(() => stack.write(sql, 2)));
+    });
+    expect(result).toEqual({ error: expect.any(OutcomeUnknown), amounts: [1] });
   });
 }
 

@@ -58,7 +58,8 @@ const PRISMA_8 = `
   const contract = defineContract({ requiredCapabilities: [...postgres15, ...postgresDriver] }, ({ model, field, type }) => ({
     models: { ledger: model('ledger', { fields: { amount: field.column(type.Int()).id() } }) },
   }));
-  const db = postgres({ contract, pg: pool, verifyContractSignature: false });
+  export const connectTo = (client: pg.Pool | pg.Client) => postgres({ contract, pg: client, verifyContractSignature: false });
+  const db = connectTo(pool);
   ${defineFence('prismaFence', 'dialect, ', 'tx.orm.public.ledger.create({ amount })')}`;
 const drizzle = (module: string, core: string) => `
   ${core === 'sqlite' ? '' : sampleAfter('For Drizzle').replaceAll('pg', core)}
@@ -151,6 +152,8 @@ export interface Stack {
   write(tx: unknown, amount: number): PromiseLike<unknown>;
   /** Reads the fence's table through the manual's schema. */
   readonly readMarks?: () => Promise<readonly object[]>;
+  /** For Prisma 8: creates another `db` on this client of pg. */
+  readonly connectTo?: (client: unknown) => unknown;
   close(): unknown;
 }
 
