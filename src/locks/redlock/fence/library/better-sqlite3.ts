@@ -1,8 +1,8 @@
 /** The fence for better-sqlite3. */
 import { TransactionFence } from '../transaction/transaction-fence.ts';
+import { guardSqlite, type SqliteConnection } from './guard/sqlite-guard.ts';
 import { assertNoTransactionOptions, type DriverFenceOptions, parseDriverOptions } from './option.ts';
 import { checkShape, type WithMethods, type Work } from './shape.ts';
-import { guardSqlite, type SqliteConnection } from './sqlite-guard.ts';
 
 interface Database extends Omit<SqliteConnection, 'prepare'> {
   prepare(sql: string): { readonly reader: boolean; all(): unknown; run(): unknown };

@@ -6,6 +6,9 @@
 import { andThen } from '../transaction/maybe-async.ts';
 import type { Adapter } from '../transaction/option.ts';
 import { TransactionFence } from '../transaction/transaction-fence.ts';
+import { runWatched, type Sql } from './guard/postgres-js-guard.ts';
+import { SessionSeal } from './guard/session-seal.ts';
+import { guardSqlite, type SqliteConnection } from './guard/sqlite-guard.ts';
 import { type OrmFenceOptions, parseOrmOptions } from './option.ts';
 import {
   borrowFromMysql,
@@ -16,10 +19,7 @@ import {
   type PooledConnection,
   runPooledTransaction,
 } from './pooled-transaction.ts';
-import { runWatched, type Sql } from './postgres-js-guard.ts';
-import { SessionSeal } from './session-seal.ts';
 import { type ArgumentOf, checkShape, hasMethods, type TxOf, type WithMethods, type Work } from './shape.ts';
-import { guardSqlite, type SqliteConnection } from './sqlite-guard.ts';
 
 /** SQLite has `all` and `run`, and the other dialects have `execute`. */
 interface Queryable {

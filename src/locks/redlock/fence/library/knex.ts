@@ -4,9 +4,9 @@
  */
 import { TransactionFence } from '../transaction/transaction-fence.ts';
 import { closeConnection, type RawConnection } from './close-connection.ts';
+import { guardPgClient } from './guard/pg-guard.ts';
+import { SessionSeal } from './guard/session-seal.ts';
 import { type OrmFenceOptions, parseOrmOptions } from './option.ts';
-import { guardPgClient } from './pg-guard.ts';
-import { SessionSeal } from './session-seal.ts';
 import { type ArgumentOf, checkShape, type TxOf, type WithMethods, type Work } from './shape.ts';
 
 interface Connection extends RawConnection {

@@ -1,6 +1,9 @@
 /** The fence for Kysely, which refuses late statements by itself, and closes a pg client whose rollback has failed. */
 import { TransactionFence } from '../transaction/transaction-fence.ts';
-import { EndGuard } from './end-guard.ts';
+import { EndGuard } from './guard/end-guard.ts';
+import { replaceMethod } from './guard/replace-method.ts';
+import { SessionSeal } from './guard/session-seal.ts';
+import { createEndedError } from './guard/statement-gate.ts';
 import {
   type IsolationOptions,
   type OrmFenceOptions,
@@ -8,10 +11,7 @@ import {
   parseOrmOptions,
 } from './option.ts';
 import { isPgPool } from './pooled-transaction.ts';
-import { replaceMethod } from './replace-method.ts';
-import { SessionSeal } from './session-seal.ts';
 import { checkShape, type ResultOf, type TxOf, type WithMethods, type Work } from './shape.ts';
-import { createEndedError } from './statement-gate.ts';
 
 /** Options for {@link kyselyFence}. */
 export interface KyselyFenceOptions extends OrmFenceOptions {

@@ -1,5 +1,6 @@
 /** The fence for mysql2. */
 import { TransactionFence } from '../transaction/transaction-fence.ts';
+import { SessionSeal } from './guard/session-seal.ts';
 import {
   type DriverFenceOptions,
   type IsolationOptions,
@@ -12,7 +13,6 @@ import {
   isMysqlPool,
   runPooledTransaction,
 } from './pooled-transaction.ts';
-import { SessionSeal } from './session-seal.ts';
 import type { WithMethods } from './shape.ts';
 
 /**

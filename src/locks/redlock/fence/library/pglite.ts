@@ -1,9 +1,9 @@
 /** The fence for PGlite. */
 import { TransactionFence } from '../transaction/transaction-fence.ts';
-import { EndGuard, hasHarmlessTag } from './end-guard.ts';
+import { EndGuard, hasHarmlessTag } from './guard/end-guard.ts';
+import { StatementGate } from './guard/statement-gate.ts';
 import { assertNoTransactionOptions, type DriverFenceOptions, parseDriverOptions } from './option.ts';
 import { checkShape, type TxOf, type WithMethods, type Work } from './shape.ts';
-import { StatementGate } from './statement-gate.ts';
 
 interface Queryable {
   query(sql: string): unknown;

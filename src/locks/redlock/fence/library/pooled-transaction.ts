@@ -1,10 +1,10 @@
 /** Runs a transaction on a connection of a pg or mysql2 pool, and only returns that connection if it is known to be clean. */
 import { andThen } from '../transaction/maybe-async.ts';
 import { INTACT } from '../transaction/option.ts';
-import { guardPgClient } from './pg-guard.ts';
-import type { SessionSeal } from './session-seal.ts';
+import { guardPgClient } from './guard/pg-guard.ts';
+import type { SessionSeal } from './guard/session-seal.ts';
+import { createEndedError, StatementGate } from './guard/statement-gate.ts';
 import type { Work } from './shape.ts';
-import { createEndedError, StatementGate } from './statement-gate.ts';
 
 type Send = (...args: unknown[]) => Promise<unknown>;
 

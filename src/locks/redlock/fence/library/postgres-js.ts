@@ -3,13 +3,13 @@
  * `COMMIT` that has rolled back. postgres.js 3 and Bun 1.3 send late statements, so the setup check refuses them.
  */
 import { TransactionFence } from '../transaction/transaction-fence.ts';
+import { type Sql as Queryable, runWatched, sendUnchanged } from './guard/postgres-js-guard.ts';
 import {
   type DriverFenceOptions,
   type IsolationOptions,
   parseDriverOptions,
   parseIsolationLevel,
 } from './option.ts';
-import { type Sql as Queryable, runWatched, sendUnchanged } from './postgres-js-guard.ts';
 import { checkShape, type TxOf, type WithMethods, type Work } from './shape.ts';
 
 interface Postgres extends Queryable {

@@ -11,9 +11,9 @@ import type { World } from '../../../../base/world.ts';
 import type { Scopes } from '../../scheduling/scopes.ts';
 import { COMMON_SQL, MYSQL_SQL, type SqlDialect } from '../transaction/dialect.ts';
 import type { LimitCallback } from '../transaction/option.ts';
-import { EndGuard } from './end-guard.ts';
+import { EndGuard } from './guard/end-guard.ts';
+import { StatementGate } from './guard/statement-gate.ts';
 import type { Work } from './shape.ts';
-import { StatementGate } from './statement-gate.ts';
 
 export interface Queryable {
   $queryRawUnsafe(sql: string): PromiseLike<unknown>;

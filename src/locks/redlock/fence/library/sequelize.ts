@@ -3,11 +3,11 @@
  * uses. It also releases the connection by itself, in the transaction's `cleanup` method, which the adapter delays on MySQL.
  */
 import { TransactionFence } from '../transaction/transaction-fence.ts';
+import { guardPgClient } from './guard/pg-guard.ts';
+import { SessionSeal } from './guard/session-seal.ts';
+import { createEndedError } from './guard/statement-gate.ts';
 import { type OrmFenceOptions, parseOrmOptions } from './option.ts';
-import { guardPgClient } from './pg-guard.ts';
-import { SessionSeal } from './session-seal.ts';
 import { type ArgumentOf, checkShape, type ResultOf, type WithMethods, type Work } from './shape.ts';
-import { createEndedError } from './statement-gate.ts';
 
 interface Transaction {
   /** While this is set, Sequelize refuses statements, and names it in its error. */

@@ -5,16 +5,16 @@
 import { Scopes } from '../../scheduling/scopes.ts';
 import { TransactionFence } from '../transaction/transaction-fence.ts';
 import { closeConnection, type RawConnection } from './close-connection.ts';
+import { guardPgClient } from './guard/pg-guard.ts';
+import { SessionSeal } from './guard/session-seal.ts';
+import { StatementGate } from './guard/statement-gate.ts';
 import {
   type IsolationOptions,
   type OrmFenceOptions,
   parseIsolationLevel,
   parseOrmOptions,
 } from './option.ts';
-import { guardPgClient } from './pg-guard.ts';
-import { SessionSeal } from './session-seal.ts';
 import { checkShape, type WithMethods, type Work } from './shape.ts';
-import { StatementGate } from './statement-gate.ts';
 
 interface Manager {
   query(sql: string): Promise<unknown>;

@@ -2,7 +2,7 @@
  * Refuses new statements of postgres.js or Bun's client once a reply has shown that their transaction has ended. These drivers
  * pipeline, so unlike an end guard, this makes no statement wait for another. It only holds back a reply that may mean the end.
  */
-import type { IsOpen, LimitCallback, Work } from '../transaction/option.ts';
+import type { IsOpen, LimitCallback, Work } from '../../transaction/option.ts';
 import { hasHarmlessTag } from './end-guard.ts';
 import { createEndedError } from './statement-gate.ts';
 

@@ -2,7 +2,7 @@
  * Refuses the statements that are sent through `tx` after its callback has finished. If one branch of `Promise.all` throws, the
  * others keep running, and their next statement would follow the rollback and commit by itself.
  */
-import { isThenable } from '../../../../base/input/value-kind.ts';
+import { isThenable } from '../../../../../base/input/value-kind.ts';
 
 export class StatementGate {
   readonly #running = new Set<Promise<unknown>>();

@@ -1,10 +1,9 @@
 /** Refuses a synchronous callback's new statements on better-sqlite3 once its transaction has ended. Nothing else runs meanwhile. */
-import type { Work } from '../transaction/option.ts';
+import type { Work } from '../../transaction/option.ts';
 import { replaceMethod } from './replace-method.ts';
-import type { WithMethods } from './shape.ts';
 import { createEndedError } from './statement-gate.ts';
 
-export type SqliteConnection = WithMethods<'prepare' | 'exec' | 'pragma'> & {
+export type SqliteConnection = Record<'prepare' | 'exec' | 'pragma', (...args: never[]) => unknown> & {
   readonly inTransaction: boolean;
 };
 

@@ -3,7 +3,7 @@
  * They would commit by themselves, without the fence's row locks. Statements run one at a time, and unless a reply rules out the
  * end, the database is asked before the next one: `ROLLBACK TO` and `ROLLBACK AND CHAIN`, for example, have the same reply.
  */
-import type { IsOpen, Work } from '../transaction/option.ts';
+import type { IsOpen, Work } from '../../transaction/option.ts';
 import { createEndedError } from './statement-gate.ts';
 
 /** PostgreSQL's tags for the common commands that can't end a transaction, unless they fail. */

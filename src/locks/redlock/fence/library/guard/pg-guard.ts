@@ -1,5 +1,5 @@
 /** Puts an end guard in front of a pg client's `query`, which takes promises, callbacks and cursors. */
-import type { Work } from '../transaction/option.ts';
+import type { Work } from '../../transaction/option.ts';
 import { EndGuard, hasHarmlessTag } from './end-guard.ts';
 import { replaceMethod } from './replace-method.ts';
 

@@ -8,7 +8,7 @@
  * An adapter may only seal a connection that it holds until it has lifted the seal or closed the connection. Otherwise the next
  * user's writes would be lost.
  */
-import { resolveHost } from '../../wiring/host.ts';
+import { resolveHost } from '../../../wiring/host.ts';
 
 type Send = (sql: string) => unknown;
 
