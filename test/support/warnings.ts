@@ -13,12 +13,7 @@ import { IS_SOAK } from './effort.ts';
 export const CHECKS_WARNINGS = process.env.TEST_SUITE === 'quick' && !IS_SOAK && !process.env.SEED;
 
 /** These report that something takes long, so a slow machine can cause them in any test that uses the real clock. */
-const TIMEOUT_CODES: readonly unknown[] = [
-  'TIDELOCK_OUTAGE',
-  'TIDELOCK_PAUSE',
-  'TIDELOCK_SLOW_JOB',
-  'TIDELOCK_FENCE',
-];
+const TIMEOUT_CODES: readonly unknown[] = ['TIDELOCK_PAUSE', 'TIDELOCK_SLOW_JOB', 'TIDELOCK_FENCE'];
 /** Node and libraries emit most warnings once per process, so the order of the files decides which test gets them. */
 const FOREIGN_FILE = /^node:|node_modules/;
 

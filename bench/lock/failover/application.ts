@@ -2,6 +2,7 @@
  * An application process of the failover benchmark. Each of its services has its own Redis client with default options. A request
  * locks a wallet, reads its balance from PostgreSQL, works, and writes the balance plus one.
  */
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, Redis } from 'ioredis';
@@ -16,6 +17,8 @@ import { HASH_TAG, HOST, type Plan, type Report } from './protocol.ts';
 const WALLETS = 3;
 const WORK_MS = 50;
 const MEAN_INTERVAL_MS = 1_000;
+/** Two processes keep two permits 60% busy. */
+const PAYMENT_MS = 600;
 const LAST_RELEASE = new URL('../../../test/locks/redlock/released/0.17.0.mjs', import.meta.url);
 
 type Database = Pick<pg.Pool, 'query'>;
@@ -60,6 +63,16 @@ function withDefaults(locks: Redlock): Deposit {
 
 const CALLS: Record<string, (client: LockClient, prefix: string) => Deposit> = {
   'default options': (client, prefix) => withDefaults(new Redlock([client], { prefix })),
+  // After a pause, the calls that waited for their own seats all reach the semaphore at once.
+  'nested locks': (client, prefix) => {
+    const locks = new Redlock([client], { prefix });
+    const service = (wallet: string) => wallet.slice(0, wallet.lastIndexOf('/'));
+    return (wallet, work) =>
+      locks.using(`${wallet}/seat/${randomUUID()}`, async () => {
+        await locks.using(`${service(wallet)}/payments`, { permits: 2 }, () => sleep(PAYMENT_MS));
+        await withDefaults(locks)(wallet, work);
+      });
+  },
   '0.17': (client, prefix) => withDefaults(new released.Redlock([client], { prefix })),
   'fenced, without the pause': (client, prefix) => {
     const [locks, fence] = [new Redlock([client], { prefix }), pgFence(pool)];

@@ -13,8 +13,8 @@ export const HOST_KEY: unique symbol = Symbol.for('tidelock.host');
 export interface Host {
   /** Reports a fault, such as an outage or a lost lock. A mistake in the setup is always a process warning instead. */
   warn(code: string, message: string, detail?: string): void;
-  /** Like `warn`, unless the same message has been reported before. */
-  warnOnce(code: string, message: string, detail?: string): void;
+  /** Like `warn`, unless the same key, by default the message, has been reported before. */
+  warnOnce(code: string, message: string, detail?: string, key?: string): void;
   /** Sets a timer that only reports work that is stuck, or gives it up. */
   setWatchdog(callback: () => void, delayMs: number): Timer;
   /** Runs one of tidelock's own checks, which must change no data that the application reads. */

@@ -4,7 +4,8 @@ import { enableCrossCopyInstanceof } from '../../base/error.ts';
 import { isQuorum } from './core/quorum.ts';
 import { findAbortedWait } from './failure/aborted-wait.ts';
 import { type BlockingHolder, describeBlockingHolder } from './failure/blocking-holder.ts';
-import { describeVote } from './failure/describe-vote.ts';
+import { findCause } from './failure/cause-chain.ts';
+import { DESCRIPTION_BY_HOLDER, describeVote } from './failure/describe-vote.ts';
 import { findSetupConflict } from './failure/setup-conflict.ts';
 import type { Verdict } from './failure/verdict.ts';
 
@@ -50,7 +51,7 @@ export class LockUnavailable extends Error {
   readonly quorum: number;
   /** How many attempts were made. */
   readonly attempts: number;
-  /** True if Redis is working, and another caller holds the lock or is ahead in the queue. False for an outage, and for the backlog after one. */
+  /** True if Redis is working, and another caller holds the lock or is ahead in the queue. False for an outage, and while the calls that queued up in a recent pause may be ahead. */
   readonly isContention: boolean;
   /** True if `close({ drainMs })` has refused the call. Don't retry it in this process. */
   readonly isClosing: boolean;
@@ -93,8 +94,8 @@ export class LockUnavailable extends Error {
     readonly holder?: BlockingHolder | undefined;
     /** Whether contenders kept splitting the votes, so that it is unknown whether anybody holds the lock. @internal */
     readonly isSplit?: boolean;
-    /** The length of the pause whose backlog has kept the caller waiting. @internal */
-    readonly pausedMs?: number;
+    /** The length of the pause whose backlog may have kept the caller waiting. @internal */
+    readonly pausedMs?: number | undefined;
     /** @internal */
     readonly isClosing?: boolean;
     /** Sentences to append to the message, which say what to do. */
@@ -111,7 +112,7 @@ export class LockUnavailable extends Error {
     const cause = isContention ? undefined : evidence.verdicts.map(causeOf).find(Boolean);
     const { missing = [], advice = [] } = evidence;
     const waiting = `A new quorum starts when all instances have answered once, and these have not: ${missing.join('; ')}`;
-    const holder = isContention ? evidence.holder : undefined;
+    const holder = isContention || evidence.pausedMs !== undefined ? evidence.holder : undefined;
     super(
       [
         describeRefusal(evidence, isContention),
@@ -151,8 +152,9 @@ export type LossReason = 'expired' | 'lost' | 'released';
  * try {
  *   await locks.using('nightly-report', ({ signal }) => buildReport(signal));
  * } catch (error) {
- *   if (!(error instanceof LockLost)) throw error;
- *   console.warn(`the report is incomplete: ${error.message}`);
+ *   const loss = LockLost.from(error);
+ *   if (loss === undefined) throw error;
+ *   console.warn(`the report is incomplete: ${loss.message}`);
  * }
  * ```
  */
@@ -168,6 +170,29 @@ export class LockLost extends Error {
   readonly atMs: number;
   /** Each server's reply, if that is how the loss was detected. Otherwise it is empty. */
   readonly verdicts: readonly Verdict[];
+
+  /**
+   * Finds out whether an error comes from a lost lock. Node's APIs wrap the reason of `lock.signal` in an `AbortError`,
+   * `await using` may wrap it in a `SuppressedError`, and your callback's own error gets it as its `cause`. So may a
+   * fence's `OutcomeUnknown`, so check for that first.
+   *
+   * @param error The error that you caught.
+   * @param resource The name of the lock. Pass it to tell nested locks apart.
+   * @returns `error` itself if it is a `LockLost`, or the one that it wraps. Otherwise `undefined`.
+   * @example
+   * ```ts
+   * try {
+   *   await locks.using('nightly-report', ({ signal }) => buildReport(signal));
+   * } catch (error) {
+   *   if (!LockLost.from(error)) throw error;
+   * }
+   * ```
+   */
+  static from(error: unknown, resource?: string): LockLost | undefined {
+    const isLoss = (each: unknown): each is LockLost =>
+      each instanceof LockLost && (resource === undefined || each.resources.includes(resource));
+    return findCause(error, isLoss);
+  }
 
   constructor(evidence: {
     readonly resources: readonly string[];
@@ -200,7 +225,8 @@ interface Refusal {
   readonly verdicts: readonly Verdict[];
   readonly quorum: number;
   readonly isSplit?: boolean;
-  readonly pausedMs?: number;
+  readonly pausedMs?: number | undefined;
+  readonly holder?: BlockingHolder | undefined;
   readonly isClosing?: boolean;
   readonly action?: string | undefined;
 }
@@ -241,12 +267,14 @@ function describeRefusal(refusal: Refusal, isContention: boolean): string {
   if (refusal.pausedMs !== undefined)
     return (
       `could not ${action} ${lock} in time, because a grace period or an outage of Redis paused the locks for ` +
-      `${(refusal.pausedMs / 1_000).toFixed(1)} s, and the calls that queued up meanwhile are still ahead. Try again later`
+      `${(refusal.pausedMs / 1_000).toFixed(1)} s, and the calls that queued up meanwhile may still be ahead. Try again later`
     );
   if (reason === 'queued') return `${lock} is held or awaited by other callers in this process`;
   if (reason === 'behind') return `${lock} is held or awaited by other callers that came first`;
   const held = verdicts.find((verdict) => verdict.kind === 'held');
-  if (isContention && held !== undefined) return `${lock} is taken by another client (${describeVote(held)})`;
+  // The holder's own sentence gives the time that is left.
+  if (isContention && held !== undefined)
+    return `${lock} is taken by another client (${refusal.holder ? DESCRIPTION_BY_HOLDER[held.by ?? 'one'] : describeVote(held)})`;
   // Leave an instance out of the message if it has no connection error and simply hadn't replied when the attempt was
   // decided.
   const known = verdicts.filter(({ kind, connectionError }) => kind !== 'unanswered' || connectionError);

@@ -57,7 +57,7 @@ describe.each(DATA_LOSSES)('after %s', (_, prepare) => {
   it('a call with waitMs 0 rejects with an error about the grace period, and acquire waits for it to end', async () => {
     const { trueClock, rival, lock } = await restarted(10_000);
     await expect(rival.acquire('other', NO_WAIT)).rejects.toThrow(
-      /grace period lasts \d+ ms more.*again in 11 s\. .*restart: 'nothing' turns the grace period off$/,
+      /is in its grace period.*again in 11 s\. .*restart: 'nothing' turns the grace period off$/,
     );
     await expect(rival.inspect('other')).rejects.toThrow(LockUnavailable);
     const outcomes = Promise.all([0, 1].map(() => rival.using('other', ({ token }) => token)));

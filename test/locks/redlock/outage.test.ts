@@ -78,7 +78,7 @@ describe.each([1, 3])('on %i servers', (count) => {
       await expect(rival.acquire('job', { waitMs: 0 })).rejects.toMatchObject({
         isContention: true,
         message: expect.stringMatching(
-          /^the lock on job is taken by another client \(held for \d+ ms more\)\. The holder is process \d+ on ".*", with [\d.]+ s left$/,
+          /^the lock on job is taken by another client \(held\)\. The holder is process \d+ on ".*", with [\d.]+ s left$/,
         ),
       });
     },

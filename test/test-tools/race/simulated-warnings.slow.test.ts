@@ -7,7 +7,7 @@ import { Redlock } from '../../../src/redlock.ts';
 import { captureWarnings } from '../../support/warnings.ts';
 
 it("doesn't warn of a long outage in the lab", async () => {
-  const warnings = captureWarnings('TIDELOCK_OUTAGE');
+  const warnings = captureWarnings('TIDELOCK_PAUSE');
   const plan = planOf({
     instances: 1,
     clients: 1,

@@ -92,7 +92,7 @@ async function attempt(caller: Caller, kind: LockKind, lost?: RoundRunner): Prom
 
 /** Runs one round, and resolves when it is won or lost. */
 async function runRound(caller: Caller, kind: LockKind): Promise<RoundRunner> {
-  const { context, cancellation, resources } = caller;
+  const { context, cancellation, resources, purpose } = caller;
   const { minValidityMs, label } = caller.options;
   cancellation.throwIfCancelled();
   const maxReplyWaitMs = caller.remainingReplyWaitMs(caller.unansweredSinceMs);
@@ -103,7 +103,9 @@ async function runRound(caller: Caller, kind: LockKind): Promise<RoundRunner> {
     attempt: caller.attempts + 1,
     token: runner.token,
   });
-  const decided = context.reporter.span({ operation: 'round', resources, describe }, () => runner.run());
+  const decided = context.reporter.span({ operation: 'round', resources, purpose, describe }, () =>
+    runner.run(),
+  );
   kind.afterRequest?.(value);
   await decided;
   return runner;

@@ -121,8 +121,8 @@ export class LockCalls {
     round.start(() => {
       if (round.isWon) {
         // The Lock is held until the Deadline that the round's ballot gives it.
-        round.reportRound(request.resources, 1);
-        this.#recordPromptGrant(request, round);
+        round.reportRound(request, 1);
+        this.#services.pause.recordAnswer(request);
         const channels = [request.keys[0]!.channel];
         const acquisition = { turn, channels, attempts: 1, waitedMs: round.tookMs, wasUncontended: true };
         resolve(this.registry.createLock(request, round, acquisition));
@@ -133,14 +133,6 @@ export class LockCalls {
         void Promise.resolve().then(() => this.#work.removeAcquisition());
       }
     });
-  }
-
-  #recordPromptGrant(request: LockRequest, round: RoundRunner): void {
-    const { pauses, backlog } = this.#services;
-    pauses.recordAnswer(request);
-    if (backlog.isEmpty) return;
-    const sinceMs = round.lease.since.monotonicMs;
-    backlog.recordAnswer({ resources: request.resources, sinceMs }, round, sinceMs + round.tookMs);
   }
 
   /** Callers of one name take turns within a process, and let the waiters of other processes go first after a contended lock. */
@@ -219,7 +211,7 @@ export class LockCalls {
     request: LockRequest,
     fastPath?: { readonly turn: Turn; readonly lost?: RoundRunner },
   ): Promise<Lock> {
-    const { resources, isTry = false, calledAtMs = fastPath?.lost?.lease.since.monotonicMs } = request;
+    const { isTry = false, calledAtMs = fastPath?.lost?.lease.since.monotonicMs } = request;
     const caller = new Caller(this.#services, request, calledAtMs);
     const run = async () => {
       this.#work.addAcquisition();
@@ -240,6 +232,6 @@ export class LockCalls {
       }
     };
     const { reporter } = this.context;
-    return reporter.hasSpans ? traceAcquisition(reporter, { resources, isTry, caller }, run) : run();
+    return reporter.hasSpans ? traceAcquisition(reporter, { isTry, caller }, run) : run();
   }
 }

@@ -33,16 +33,34 @@ export class LockRegistry implements HeldLockOwner {
 
   /** If `close` was called while the lock was being acquired, this releases it and rejects. */
   createLock(request: LockRequest, grant: Grant, acquisition: Acquisition): Lock | Promise<never> {
-    const { resources, options, asyncContext } = request;
+    const { resources, options, asyncContext, purpose = 'lock' } = request;
     const { turn, channels, attempts, waitedMs, wasUncontended } = acquisition;
     const { context } = this.#services;
     const { maxHoldMs } = options;
-    const params = { resources, channels, turn, maxHoldMs, wasUncontended, asyncContext, owner: this };
+    const params = {
+      resources,
+      purpose,
+      channels,
+      turn,
+      maxHoldMs,
+      wasUncontended,
+      asyncContext,
+      owner: this,
+    };
     const held = new HeldLock(context, grant, params);
     this.#work.addLock(held);
     context.reporter.grants.report(() => {
       const { value, token } = held;
-      return { kind: 'grant', resources, value, token, attempts, waitedMs, validityMs: held.checkDeadline() };
+      return {
+        kind: 'grant',
+        resources,
+        purpose,
+        value,
+        token,
+        attempts,
+        waitedMs,
+        validityMs: held.checkDeadline(),
+      };
     });
     this.#startRecovery(grant);
     // A server that has restarted during the round may have lost its grant.

@@ -10,3 +10,12 @@ export type Verdict = {
   /** The connection's error, if the server didn't reply and the client knows why. */
   readonly connectionError?: Error | undefined;
 } & (Vote | { readonly kind: 'unanswered' });
+
+/** Returns the verdicts with the times that are left `ageMs` after the replies. A time stays above 0, because nobody has seen it end. */
+export function ageVerdicts(verdicts: readonly Verdict[], ageMs: number): readonly Verdict[] {
+  const age = (ms: number) => (ms > 0 ? Math.max(1, Math.ceil(ms - ageMs)) : ms);
+  return verdicts.map((each) => {
+    if (each.kind === 'quarantined') return { ...each, leftMs: age(each.leftMs) };
+    return each.kind === 'held' ? { ...each, pttlMs: age(each.pttlMs) } : each;
+  });
+}

@@ -21,13 +21,12 @@ export function reportRelease(lock: KeptLock, { at, hadEnded, run }: ReleaseCall
     return run();
   }
   const describe = ({ wasHeld }: Release) => ({ was_held: wasHeld, token: lock.holder.token });
+  const { resources, purpose } = lock.params;
   const heldMs = elapsedMs(lock.grant.lease.since, at);
-  return reporter
-    .span({ operation: 'release', resources: lock.params.resources, describe }, run)
-    .then((release) => {
-      reporter.releases.report(() => ({ kind: 'release', ...identify(lock), hadEnded, heldMs, ...release }));
-      return release;
-    });
+  return reporter.span({ operation: 'release', resources, purpose, describe }, run).then((release) => {
+    reporter.releases.report(() => ({ kind: 'release', ...identify(lock), hadEnded, heldMs, ...release }));
+    return release;
+  });
 }
 
 export function reportExtension(
@@ -65,5 +64,10 @@ export function warnOfTakeover({ context, params }: KeptLock): void {
 }
 
 function identify({ params, grant, holder }: KeptLock) {
-  return { resources: params.resources, value: grant.claim.value, token: holder.token };
+  return {
+    resources: params.resources,
+    purpose: params.purpose,
+    value: grant.claim.value,
+    token: holder.token,
+  };
 }

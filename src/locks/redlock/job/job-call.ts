@@ -1,6 +1,6 @@
 /**
  * The loop of one `runOnce` call, which takes turns under the job's lock until it has a result. Without `retries`, it only
- * loops through an outage. With them it queues for the lock, and so learns at once when an attempt ends or its lock expires.
+ * loops if an outage interrupts a turn. With them it queues for the lock, and so learns at once when an attempt ends or its lock expires.
  */
 
 import { isError, tryOrUndefined } from '../../../base/error.ts';
@@ -8,20 +8,17 @@ import { toMs } from '../../../base/input/duration.ts';
 import { withLockScope } from '../call/callback.ts';
 import { isContentionError, LockLost, LockUnavailable } from '../error.ts';
 import { findAbortedWait, recordAbortedWait } from '../failure/aborted-wait.ts';
-import { isUnsupported, pauseLeftMs } from '../failure/advice.ts';
+import { isUnsupported } from '../failure/advice.ts';
 import { type LockOptions, MAX_DURATION_MS } from '../option.ts';
 import { sleep } from '../scheduling/sleep.ts';
 import { areClientsClosed } from '../voting/quorum-context.ts';
-import { precautionLeftMs } from '../wait/precaution.ts';
+import { PAUSE_POLICIES, PauseBudget } from '../wait/pause-policy.ts';
 import { retryDelayMs } from '../wait/retry.ts';
 import type { Outcome } from '../wiring/quorum-locks.ts';
 import type { Attempt } from './attempt-record.ts';
 import { hasRetriesLeft } from './plan.ts';
 import { type Job, Turn, type TurnState } from './turn.ts';
 import { warnOfJob } from './warning.ts';
-
-/** Covers the grace periods of default options. */
-const MIN_GRACE_WAIT_MS = 60_000;
 
 /** The call's result, or the delay before its next turn. */
 type Next<T> = Outcome<T> | number;
@@ -30,16 +27,21 @@ export class JobCall<T> {
   readonly #job: Job<T>;
   readonly #options: LockOptions;
   /** How long the call may wait, counted from `#waitsSinceMs`. */
-  #limitMs: number;
+  readonly #limitMs: number;
   #waitsSinceMs: number;
+  readonly #pauseBudget: PauseBudget;
   /** The call's last failed attempt. */
   #failure: { readonly run: number; readonly error: unknown } | undefined;
 
   constructor(job: Job<T>, options: LockOptions) {
     this.#job = job;
     this.#options = options;
-    this.#limitMs = toMs('waitMs', options.waitMs) ?? (job.retries > 0 ? job.periodMs : 0);
+    const waitMs = toMs('waitMs', options.waitMs);
+    this.#limitMs = waitMs ?? (job.retries > 0 ? job.periodMs : 0);
     this.#waitsSinceMs = job.calledAtMs;
+    const adjust = (limitMs: number) => waitMs ?? Math.max(limitMs, job.periodMs);
+    this.#pauseBudget = new PauseBudget(job.locks.context, PAUSE_POLICIES.job, adjust);
+    if (waitMs !== undefined) this.#pauseBudget.begin();
   }
 
   async run(): Promise<Outcome<T>> {
@@ -70,7 +72,8 @@ export class JobCall<T> {
       const options = { ...this.#options, waitMs, ...(signal && { signal }) };
       const take = withLockScope((lock) => turn.take(lock));
       let refusal: LockUnavailable | undefined;
-      const next = await locks.campaign(name, options, take, { isStandby: retries > 0 }).then(
+      const terms = { purpose: 'job', isStandby: retries > 0, pauseBudget: this.#pauseBudget } as const;
+      const next = await locks.campaign(name, options, take, terms).then(
         (outcome) => (outcome.ran ? outcome : this.#afterSkip(turn.state)),
         (error: unknown) => {
           refusal = LockUnavailable.from(error);
@@ -139,23 +142,18 @@ export class JobCall<T> {
   }
 
   #afterOutage(error: unknown, turns: number): Next<T> {
-    const { context, outage } = this.#job.locks;
+    const { context } = this.#job.locks;
     const { settings, quorum } = context;
     const verdicts = error instanceof LockUnavailable ? error.verdicts : [];
     const isTemporary =
       error instanceof LockUnavailable
         ? !error.isClosing && !areClientsClosed(context) && !isUnsupported(verdicts, quorum)
         : error instanceof LockLost && error !== this.#options.signal?.reason;
-    if (this.#options.waitMs === undefined && pauseLeftMs(verdicts, quorum) > 0) {
-      // A job that runs rarely can meet a precaution in every run, so it outlasts that whatever `maxTtlMs` is.
-      const precautionMs = precautionLeftMs(verdicts, context) > 0 ? context.restartPolicy.graceMs : 0;
-      this.#limitMs = Math.max(this.#limitMs, this.#job.periodMs, MIN_GRACE_WAIT_MS + precautionMs);
-    }
-    if (!isTemporary || this.#leftMs === 0) throw this.#failure === undefined ? error : this.#failure.error;
-    if (error instanceof LockUnavailable) outage.warnIfLong(this.#waitsSinceMs, verdicts, () => error);
+    const leftMs = Math.max(this.#leftMs, this.#pauseBudget.covers(verdicts) ? this.#pauseBudget.leftMs : 0);
+    if (!isTemporary || leftMs === 0) throw this.#failure === undefined ? error : this.#failure.error;
     return Math.min(
       retryDelayMs(settings.retry, turns, () => settings.world.random()),
-      this.#leftMs,
+      leftMs,
     );
   }
 }

@@ -55,7 +55,7 @@ export class ExclusiveKind implements LockKind {
   protected localQueueNames: readonly string[];
   /** Whether the next caller in this process must wait until this lock has ended, and not only until it is acquired. */
   protected readonly keepsTurnWhileHeld: boolean = true;
-  /** See `Pause.retryDelayMs`. */
+  /** See `RetryWait.retryDelayMs`. */
   protected retryDelayMs: number | undefined;
   /** Whether `waitMs` has passed, so that the caller gets one more round at most. */
   protected isOutOfTime = false;
@@ -235,7 +235,7 @@ export class ExclusiveKind implements LockKind {
     if (isTaken && (await waiter.subscribeToReleases(verdicts))) return;
     if (caller.isRefusedWithoutHolder(waiter.lastReleasedValue)) waiter.wakeOnDuplicateRelease();
     const heldMs = verdicts.flatMap((one) => (one.kind === 'held' && one.pttlMs >= 0 ? [one.pttlMs] : []));
-    await caller.pause({
+    await caller.awaitRetry({
       waker: !isSplit || waiter.queueEntry !== undefined ? waiter.wakeFlag : undefined,
       expiriesMs: isTaken && waiter.isSubscribedToReleases ? heldMs : undefined,
       maxMs: maxRetryDelayMs,

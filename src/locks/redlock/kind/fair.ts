@@ -122,7 +122,6 @@ export class FairKind extends ExclusiveKind {
 
   #recordPlace(aheadCount: number, nowMs: number): void {
     if (aheadCount >= this.#aheadCount) return;
-    if (Number.isFinite(this.#aheadCount)) this.caller.services.backlog.recordMove(this.caller, nowMs);
     this.#aheadCount = aheadCount;
     this.#asksAtMs = nowMs + STANDSTILL_MS;
   }

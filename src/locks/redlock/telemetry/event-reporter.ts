@@ -8,7 +8,7 @@ import { type Channel, channel } from 'node:diagnostics_channel';
 import { isError, tryOrUndefined } from '../../../base/error.ts';
 import { warnOnce } from '../../../base/input/warning.ts';
 import type { World } from '../../../base/world.ts';
-import { LOCK_CHANNELS, type LockEvent, type LockEvents } from './event.ts';
+import { LOCK_CHANNELS, type LockEvent, type LockEvents, type LockSubject } from './event.ts';
 
 /** Totals since the `Redlock` was created. See {@link Redlock.counters}. */
 export interface LockCounters {
@@ -33,9 +33,8 @@ export interface LockCounters {
 }
 
 /** Describes an operation to trace as a span. */
-export interface LockSpan<T> {
+export interface LockSpan<T> extends LockSubject {
   readonly operation: 'acquire' | 'round' | 'extend' | 'release';
-  readonly resources: readonly string[];
   /**
    * Returns the span attributes for the operation's result, such as the outcome, fencing token and number of attempts.
    */

@@ -5,11 +5,19 @@
 import type { LossReason, UnavailableReason, Verdict } from '../error.ts';
 import type { ReleaseVerdict } from '../failure/release-verdict.ts';
 
-/** Published after each round, which is one attempt to acquire a lock from the servers. */
-export interface RoundEvent {
-  readonly kind: 'round';
+/** The lock that an event or a span is about. */
+export interface LockSubject {
   /** The names of the lock's resources. */
   readonly resources: readonly string[];
+  /** Why the lock is taken: `'job'` for `runOnce`, `'election'` for `elect`, `'probe'` for `checkHealth`, and otherwise `'lock'`. */
+  readonly purpose: 'lock' | 'job' | 'election' | 'probe';
+}
+
+export type LockPurpose = LockSubject['purpose'];
+
+/** Published after each round, which is one attempt to acquire a lock from the servers. */
+export interface RoundEvent extends LockSubject {
+  readonly kind: 'round';
   /** The value that this round asked the servers to store. If the round was won, it identifies the holder in Redis. */
   readonly value: string;
   /** The number of this attempt within the call, starting at 1. */
@@ -29,10 +37,8 @@ export interface RoundEvent {
 }
 
 /** Published when a lock is acquired. */
-export interface GrantEvent {
+export interface GrantEvent extends LockSubject {
   readonly kind: 'grant';
-  /** The names of the lock's resources. */
-  readonly resources: readonly string[];
   /** The value that identifies the holder in Redis. */
   readonly value: string;
   /** The lock's fencing token. */
@@ -45,11 +51,9 @@ export interface GrantEvent {
   readonly validityMs: number;
 }
 
-/** Published when a call doesn't get its lock. */
-export interface RefusalEvent {
+/** Published when a call doesn't get its lock. `checkHealth` never publishes it. */
+export interface RefusalEvent extends LockSubject {
   readonly kind: 'refusal';
-  /** The names of the lock's resources. */
-  readonly resources: readonly string[];
   /** Why the call failed. `'aborted'` means that it was cancelled, for example by its signal. */
   readonly reason: UnavailableReason | 'aborted';
   /** How many attempts were made. */
@@ -61,10 +65,8 @@ export interface RefusalEvent {
 }
 
 /** Published when an extension succeeds or fails. */
-export interface ExtensionEvent {
+export interface ExtensionEvent extends LockSubject {
   readonly kind: 'extension';
-  /** The names of the lock's resources. */
-  readonly resources: readonly string[];
   /** The value that identifies the holder in Redis. */
   readonly value: string;
   /** The lock's fencing token. */
@@ -83,10 +85,8 @@ export interface ExtensionEvent {
 }
 
 /** Published when a lock expires or is lost, which aborts its signal, and when a release finds that the lock was lost. */
-export interface LossEvent {
+export interface LossEvent extends LockSubject {
   readonly kind: 'loss';
-  /** The names of the lock's resources. */
-  readonly resources: readonly string[];
   /** The value that identifies the holder in Redis. */
   readonly value: string;
   /** The lock's fencing token. */
@@ -100,10 +100,8 @@ export interface LossEvent {
 }
 
 /** Published when a release has completed or timed out. */
-export interface ReleaseEvent {
+export interface ReleaseEvent extends LockSubject {
   readonly kind: 'release';
-  /** The names of the lock's resources. */
-  readonly resources: readonly string[];
   /** The value that identifies the holder in Redis. */
   readonly value: string;
   /** The lock's fencing token. */

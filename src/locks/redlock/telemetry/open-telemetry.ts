@@ -3,7 +3,7 @@
  * only declares the parts that it uses.
  */
 import { isError } from '../../../base/error.ts';
-import type { LockEvent } from './event.ts';
+import type { LockEvent, LockSubject } from './event.ts';
 import type { LockSpan, LockTelemetry } from './event-reporter.ts';
 
 /** The value of a span or metric attribute. */
@@ -33,7 +33,10 @@ type InstrumentOptions = {
 /** The methods of an OpenTelemetry meter that tidelock uses. */
 export interface TelemetryMeter {
   createCounter(name: string, options: InstrumentOptions): { add(n: number, attributes?: Attributes): void };
-  createUpDownCounter(name: string, options: InstrumentOptions): { add(n: number): void };
+  createUpDownCounter(
+    name: string,
+    options: InstrumentOptions,
+  ): { add(n: number, attributes?: Attributes): void };
   createHistogram(
     name: string,
     options: InstrumentOptions,
@@ -44,6 +47,15 @@ export interface TelemetryMeter {
 export interface OpenTelemetryApi {
   readonly trace: { getTracer(name: string): TelemetryTracer };
   readonly metrics: { getMeter(name: string): TelemetryMeter };
+}
+
+/** Options for {@link openTelemetry}. */
+export interface OpenTelemetryOptions {
+  /**
+   * Returns the attribute `redlock.group` for a lock's name, or for the first in alphabetical order if it has several. Return only a
+   * few different values, because each creates its own time series, and always the same one for a name. It isn't called for probes.
+   */
+  readonly group?: ((resource: string) => string | undefined) | undefined;
 }
 
 const INSTRUMENTATION_SCOPE = 'tidelock';
@@ -65,7 +77,8 @@ const HISTOGRAM_BUCKETS_SECONDS = [
  * - Histograms, in seconds: `redlock.acquire.duration`, `redlock.hold.duration` and `redlock.pause.duration`.
  *
  * Spans carry the resource names in `redlock.resources`. Metrics don't, because each name would create its own time
- * series.
+ * series. Instead, spans and all metrics but those of pauses carry the lock's {@link LockSubject.purpose} in `redlock.purpose`, and
+ * `redlock.group` if you pass the option `group`.
  *
  * @param api The module `@opentelemetry/api`, version 1.3 or later.
  * @throws TypeError if the module is older than that.
@@ -73,30 +86,42 @@ const HISTOGRAM_BUCKETS_SECONDS = [
  * ```ts
  * import * as api from '@opentelemetry/api';
  *
- * const locks = new Redlock([redis], { telemetry: openTelemetry(api) });
+ * const locks = new Redlock([redis], { telemetry: openTelemetry(api, { group: (name) => name.split(':')[0] }) });
  * ```
  */
-export function openTelemetry(api: OpenTelemetryApi): LockTelemetry {
+export function openTelemetry(api: OpenTelemetryApi, options: OpenTelemetryOptions = {}): LockTelemetry {
   if (api.metrics === undefined)
     throw new TypeError('openTelemetry() requires @opentelemetry/api 1.3 or later, which exports `metrics`.');
+  const { group, ...unknown } = options;
+  if (Object.keys(unknown).length > 0 || (group !== undefined && typeof group !== 'function'))
+    throw new TypeError(
+      "The only option of openTelemetry() is group, a function such as (name) => name.split(':')[0].",
+    );
+  const classify = ({ resources, purpose }: LockSubject): Attributes => {
+    const name = purpose === 'probe' ? undefined : group?.(resources[0]!);
+    return { 'redlock.purpose': purpose, ...(name !== undefined && { 'redlock.group': name }) };
+  };
   const tracer = api.trace.getTracer(INSTRUMENTATION_SCOPE);
   const meter = api.metrics.getMeter(INSTRUMENTATION_SCOPE);
   const waiting = meter.createUpDownCounter('redlock.waiting', {
     description: 'Calls waiting for a lock',
     unit: '{call}',
   });
-  const countWhile = <T>(run: () => Promise<T>) => {
-    waiting.add(1);
-    return run().finally(() => waiting.add(-1));
+  const countWhile = <T>(run: () => Promise<T>, attributes: Attributes) => {
+    waiting.add(1, attributes);
+    return run().finally(() => waiting.add(-1, attributes));
   };
   return {
-    span: (span, run) =>
-      tracer.startActiveSpan(
+    span: (span, run) => {
+      const attributes = classify(span);
+      return tracer.startActiveSpan(
         `redlock ${span.operation}`,
-        { attributes: { 'redlock.resources': span.resources.join(' ') } },
-        (open) => runInSpan(open, span, span.operation === 'acquire' ? () => countWhile(run) : run),
-      ),
-    record: createMetricsRecorder(meter),
+        { attributes: { ...attributes, 'redlock.resources': span.resources.join(' ') } },
+        (open) =>
+          runInSpan(open, span, span.operation === 'acquire' ? () => countWhile(run, attributes) : run),
+      );
+    },
+    record: createMetricsRecorder(meter, classify),
   };
 }
 
@@ -117,7 +142,10 @@ async function runInSpan<T>(open: TelemetrySpan, span: LockSpan<T>, run: () => P
 }
 
 /** Creates the metrics, and returns a function that records each event in them. */
-function createMetricsRecorder(meter: TelemetryMeter): (event: LockEvent) => void {
+function createMetricsRecorder(
+  meter: TelemetryMeter,
+  classify: (lock: LockSubject) => Attributes,
+): (event: LockEvent) => void {
   const count = (name: string, description: string) =>
     meter.createCounter(`redlock.${name}`, { description, unit: '{count}' });
   const seconds = (name: string, description: string) =>
@@ -138,32 +166,32 @@ function createMetricsRecorder(meter: TelemetryMeter): (event: LockEvent) => voi
   const holding = seconds('hold', 'Time for which a lock was held');
   const pausing = seconds('pause', 'Time for which lock calls were held up');
   return (event) => {
+    if (event.kind === 'pause') return pauses.add(1);
+    if (event.kind === 'resume') return pausing.record(event.pausedMs / MS_IN_SECOND);
+    const lock = classify(event);
+    const outcome = (name: string) => ({ ...lock, 'redlock.outcome': name });
     switch (event.kind) {
-      case 'pause':
-        return pauses.add(1);
-      case 'resume':
-        return pausing.record(event.pausedMs / MS_IN_SECOND);
       case 'round':
-        return rounds.add(1, { 'redlock.outcome': event.outcome });
+        return rounds.add(1, outcome(event.outcome));
       case 'grant':
-        grants.add(1);
-        held.add(1);
-        return acquiring.record(event.waitedMs / MS_IN_SECOND, { 'redlock.outcome': 'granted' });
+        grants.add(1, lock);
+        held.add(1, lock);
+        return acquiring.record(event.waitedMs / MS_IN_SECOND, outcome('granted'));
       case 'refusal':
-        refusals.add(1, { 'redlock.outcome': event.reason });
-        return acquiring.record(event.waitedMs / MS_IN_SECOND, { 'redlock.outcome': event.reason });
+        refusals.add(1, outcome(event.reason));
+        return acquiring.record(event.waitedMs / MS_IN_SECOND, outcome(event.reason));
       case 'extension':
-        return extensions.add(1, { 'redlock.outcome': event.outcome });
+        return extensions.add(1, outcome(event.outcome));
       case 'loss':
-        losses.add(1, { 'redlock.outcome': event.reason });
-        held.add(-1);
-        return holding.record(event.heldMs / MS_IN_SECOND, { 'redlock.outcome': event.reason });
+        losses.add(1, outcome(event.reason));
+        held.add(-1, lock);
+        return holding.record(event.heldMs / MS_IN_SECOND, outcome(event.reason));
       case 'release':
         if (!event.hadEnded) {
-          held.add(-1);
-          holding.record(event.heldMs / MS_IN_SECOND, { 'redlock.outcome': 'released' });
+          held.add(-1, lock);
+          holding.record(event.heldMs / MS_IN_SECOND, outcome('released'));
         }
-        return releases.add(1, { 'redlock.was_held': event.wasHeld });
+        return releases.add(1, { ...lock, 'redlock.was_held': event.wasHeld });
     }
   };
 }

@@ -1,10 +1,11 @@
 /** Implements `checkHealth`. It takes a real lock, because a server can answer reads although it is full or a replica. */
-import { isContentionError, LockUnavailable, type Verdict } from '../error.ts';
+import { LockUnavailable, type Verdict } from '../error.ts';
 import { graceLeftMs } from '../failure/advice.ts';
 import type { LockOptions } from '../option.ts';
 import { toVerdicts } from '../voting/ask-quorum.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
-import { describeCause, type PauseReporter } from './pause-reporter.ts';
+import type { Pause } from './pause.ts';
+import { describeCause } from './pause-log.ts';
 
 /** The result of {@link Redlock.checkHealth}. */
 export interface LockHealth {
@@ -18,13 +19,15 @@ export interface LockHealth {
 
 /** Kubernetes allows a probe one second by default. */
 const TIMEOUT_MS = 900;
-const PROBE_NAME = 'tidelock:health';
+/** Each probe locks a name of its own, so that it never finds a holder. The hash tag keeps them all in one slot of a cluster. */
+const PROBE_PREFIX = '{tidelock:health}:';
+const PROBE_TTL_MS = 5_000;
 
 type Acquire = (name: string, options: LockOptions) => Promise<{ release(): Promise<unknown> }>;
 
 export async function checkHealth(
   context: QuorumContext,
-  pauses: PauseReporter,
+  pause: Pause,
   acquire: Acquire,
 ): Promise<LockHealth> {
   const { settings, batchers, quorum } = context;
@@ -36,7 +39,9 @@ export async function checkHealth(
   const timeout = new AbortController();
   const timer = settings.world.setTimer(() => timeout.abort(), TIMEOUT_MS, { keepsAlive: true });
   try {
-    const lock = await acquire(PROBE_NAME, { waitMs: 0, renew: false, signal: timeout.signal });
+    const ttlMs = Math.min(PROBE_TTL_MS, settings.maxTtlMs);
+    const options = { ttlMs, minValidityMs: 0, waitMs: 0, renew: false, signal: timeout.signal };
+    const lock = await acquire(PROBE_PREFIX + context.values.nextName(), options);
     void lock.release();
   } catch (error) {
     const silence = { kind: 'timed-out', afterMs: TIMEOUT_MS } as const;
@@ -49,11 +54,10 @@ export async function checkHealth(
       );
     if (!(error instanceof LockUnavailable) || error.verdicts.length === 0)
       return { isReady: false, cause: (error as Error).message, remainingMs: undefined };
-    // Another probe may hold the lock.
-    if (!isContentionError(error)) return describe(error.verdicts);
+    return describe(error.verdicts);
   } finally {
     timer.cancel();
   }
   // The probe has only reached one of a cluster's shards.
-  return describe(batchers.some(({ isSharded }) => isSharded) ? pauses.findPausedShards() : undefined);
+  return describe(pause.findPausedShards());
 }

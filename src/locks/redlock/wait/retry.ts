@@ -25,5 +25,3 @@ export function retryDelayMs(retry: Backoff | RetryDelay, attempt: number, rando
 
 /** A waiting caller retries at least this often, because a subscription can fail silently. */
 export const MAX_POLL_INTERVAL_MS = 1_000;
-/** Waiting callers report a pause with each poll, so a longer silence means that it has ended. */
-export const MAX_REPORT_GAP_MS = 2 * MAX_POLL_INTERVAL_MS;

@@ -27,11 +27,9 @@ import type { Safeguards } from '../voting/safeguards.ts';
 import type { CampaignTerms, SharedServices } from '../wait/caller.ts';
 import { checkHealth, type LockHealth } from '../wait/health-check.ts';
 import { LocalQueue } from '../wait/local-queue.ts';
-import { Outage } from '../wait/outage.ts';
 import { passOn } from '../wait/pass-on.ts';
-import { PauseBacklog } from '../wait/pause-backlog.ts';
-import { PauseReporter } from '../wait/pause-reporter.ts';
-import { maxPrecautionWaitMs, waitOutPrecautions } from '../wait/precaution.ts';
+import { Pause } from '../wait/pause.ts';
+import { PAUSE_POLICIES, PauseBudget } from '../wait/pause-policy.ts';
 import { ReleaseFeed } from '../wait/release-feed.ts';
 import { UnreleasedLocks } from '../wait/unreleased-locks.ts';
 import { seemsProduction } from './environment.ts';
@@ -99,7 +97,7 @@ export class QuorumLocks {
         onReconnect: (instance) => this.#onReconnect(instance),
         onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
         isInUse: () => this.#isInUse(),
-        onReachable: () => this.#services.outage.wakeAll(),
+        onReachable: () => this.#services.pause.wakeAll(),
       },
     );
     this.context = context;
@@ -110,12 +108,10 @@ export class QuorumLocks {
       recovery: new Recovery(context),
       releaseFeed: new ReleaseFeed(context),
       localQueue: new LocalQueue(),
-      outage: new Outage(context),
+      pause: parent?.pause ?? new Pause(context),
       onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
       unreleasedLocks: new UnreleasedLocks(),
       cleanUps: new Set(),
-      pauses: parent === undefined ? new PauseReporter(context) : parent.#services.pauses,
-      backlog: new PauseBacklog(maxPrecautionWaitMs(context)),
     };
     this.shutdown = parent?.shutdown ?? new Shutdown(this.#services, this.work);
     parent?.shutdown.include(this.#services);
@@ -130,15 +126,17 @@ export class QuorumLocks {
   }
 
   checkHealth(): Promise<LockHealth> {
-    return checkHealth(this.context, this.#services.pauses, (name, options) => this.acquire(name, options));
+    return checkHealth(this.context, this.pause, (name, options) =>
+      this.acquireValidated({ ...parseRequest(this.context, name, options), purpose: 'probe' }),
+    );
   }
 
   get quorum(): Quorum {
     return this.context.quorum;
   }
 
-  get outage(): Outage {
-    return this.#services.outage;
+  get pause(): Pause {
+    return this.#services.pause;
   }
 
   get instances(): readonly string[] {
@@ -149,7 +147,7 @@ export class QuorumLocks {
     return this.context.reporter.counters({
       held: this.work.lockCount,
       waiting: this.work.acquisitionCount,
-      pausedMs: this.#services.pauses.pausedMs,
+      pausedMs: this.#services.pause.pausedMs,
     });
   }
 
@@ -177,7 +175,7 @@ export class QuorumLocks {
   }
 
   /**
-   * Never waits for a holder, but waits out a precaution (wait/precaution.ts).
+   * Never waits for a holder, but waits out a precaution. A `waitMs` of the Redlock limits that.
    * @param isTry whether to reject with `LOCK_TAKEN` if someone else holds the lock
    * @throws LockUnavailable
    */
@@ -186,13 +184,13 @@ export class QuorumLocks {
     options: LockOptions,
     isTry = false,
   ): Promise<Lock> {
-    const request = { ...parseRequest(this.context, resources, { ...options, waitMs: 0 }), isTry };
-    return waitOutPrecautions(
-      this.context,
-      () => this.acquireValidated(request),
-      () => this.context.cancellations.forSignal(options.signal, request.resources),
-      options.signal,
-    );
+    const { world, waitsOutGrace, waitMs } = this.context.settings;
+    const request = parseRequest(this.context, resources, { ...options, waitMs: 0 });
+    // Nobody would advance a manual clock for a call that isn't expected to wait.
+    const pauseBudget = world.isManual
+      ? undefined
+      : new PauseBudget(this.context, PAUSE_POLICIES.try, (limitMs) => (waitsOutGrace ? limitMs : waitMs));
+    return this.acquireValidated({ ...request, isTry, pauseBudget });
   }
 
   using<T>(
@@ -254,7 +252,7 @@ export class QuorumLocks {
 
   #onReconnect(instance: number): void {
     this.#calls.registry.onReconnect(instance);
-    this.#services.outage.wakeAll();
+    this.#services.pause.wakeAll();
     this.#services.recovery.onReconnect(instance);
     this.context.overlapCheck?.onReconnect();
   }

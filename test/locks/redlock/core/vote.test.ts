@@ -80,10 +80,7 @@ describe("parsing a lock script's answer as a vote", () => {
     [['released'], 'already released'],
     [['unrecovered', 'until_ms=5'], 'is recovering its fencing counters'],
     [['amnesiac'], "is new or was emptied, and hasn't joined the quorum yet"],
-    [
-      ['quarantined', 'left_ms=40', 'why=moved'],
-      'has taken over this hash slot, and its grace period lasts 40 ms more',
-    ],
+    [['quarantined', 'left_ms=40', 'why=moved'], 'has taken over this hash slot, and is in its grace period'],
   ])('describes the answer %o in plain words for error messages', (answer, words) => {
     expect(describeVote(parseVote(answer))).toBe(words);
   });

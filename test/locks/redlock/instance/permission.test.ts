@@ -37,7 +37,12 @@ describe.skipIf(!oracleAvailable)('a restricted user (needs redis-server)', () =
     return redis;
   }
 
+  const smallest = /smallest set.*?ACL SETUSER ([^\n]*)/s
+    .exec(renderLockPermissions())![1]!
+    .match(/(?<=\+)\S+/g)!;
+
   it.each<[string, readonly string[], RedlockOptions]>([
+    ["the manual's smallest set", smallest, {}],
     ['only the required commands', required, { restart: 'nothing' }],
     ['the recommended commands too', [...required, ...optional], {}],
   ])('can use every kind of lock with %s', async (_, commands, options) => {

@@ -25,7 +25,7 @@ describe('readers', () => {
     const readers = [await one.acquire('a', READ), await one.acquire('a', READ)];
     readers.push(await client().acquire('a', READ));
     expect(await reason(client().acquire('a', { ...WRITE, ...NO_WAIT }))).toContain(
-      'held by readers for 1000 ms more',
+      '(held by readers)',
     );
     for (const reader of readers) {
       expect(await client().tryAcquire('a', WRITE)).toBeUndefined();
@@ -33,7 +33,7 @@ describe('readers', () => {
     }
     const writer = await client().acquire('a', { ...WRITE, ...NO_WAIT });
     expect(writer.token).toBeGreaterThan(Math.max(...readers.map(({ token }) => token)));
-    expect(await reason(client().acquire('a', { ...READ, ...NO_WAIT }))).toContain('held for 1000 ms more');
+    expect(await reason(client().acquire('a', { ...READ, ...NO_WAIT }))).toMatch(/\(held\).*with 1.0 s left/);
     await writer.release();
     const next = await client().acquire('a', { ...READ, ...NO_WAIT });
     expect(next.token).toBeGreaterThan(writer.token);

@@ -7,6 +7,7 @@ import {
   advanceUntilSettled,
   flushPending,
   quorumFixture,
+  serviceFixture,
 } from '../../../support/redlock/quorum.ts';
 import { expectWarning } from '../../../support/warnings.ts';
 
@@ -83,7 +84,7 @@ describe('openTelemetry', () => {
     await lock.extend();
     await lock.release();
     const { token } = lock;
-    const resources = { 'redlock.resources': 'a b' };
+    const resources = { 'redlock.resources': 'a b', 'redlock.purpose': 'lock' };
     const attributes = { ...resources, 'redlock.token': token };
     const whole = { isEnded: true, parent: undefined };
     const granted = { 'redlock.outcome': 'granted', 'redlock.attempts': 1 };
@@ -109,27 +110,66 @@ describe('openTelemetry', () => {
     await flushPending();
     const isWaiting = (line: string) => line.startsWith('redlock.waiting');
     expect(measured.filter(isWaiting)).toEqual(
-      Array(3).fill(['redlock.waiting 1', 'redlock.waiting -1']).flat(),
+      Array(3).fill(['redlock.waiting 1 lock', 'redlock.waiting -1 lock']).flat(),
     );
     expect(measured.filter((line) => !isWaiting(line))).toEqual([
-      'redlock.rounds 1 won',
-      'redlock.grants 1',
-      'redlock.held 1',
-      'redlock.acquire.duration 0 granted',
-      'redlock.rounds 1 refused',
-      'redlock.refusals 1 refused',
-      'redlock.acquire.duration 0 refused',
-      'redlock.held -1',
-      'redlock.hold.duration 0.25 released',
-      'redlock.releases 1 true',
-      'redlock.rounds 1 won',
-      'redlock.grants 1',
-      'redlock.held 1',
-      'redlock.acquire.duration 0 granted',
-      'redlock.losses 1 expired',
-      'redlock.held -1',
-      'redlock.hold.duration 0.097 expired',
+      'redlock.rounds 1 lock won',
+      'redlock.grants 1 lock',
+      'redlock.held 1 lock',
+      'redlock.acquire.duration 0 lock granted',
+      'redlock.rounds 1 lock refused',
+      'redlock.refusals 1 lock refused',
+      'redlock.acquire.duration 0 lock refused',
+      'redlock.held -1 lock',
+      'redlock.hold.duration 0.25 lock released',
+      'redlock.releases 1 lock true',
+      'redlock.rounds 1 lock won',
+      'redlock.grants 1 lock',
+      'redlock.held 1 lock',
+      'redlock.acquire.duration 0 lock granted',
+      'redlock.losses 1 lock expired',
+      'redlock.held -1 lock',
+      'redlock.hold.duration 0.097 lock expired',
     ]);
+  });
+
+  it("tells probes, elections, jobs and the user's own groups apart", async () => {
+    const { pod, trueClock } = serviceFixture();
+    const locks = pod({ telemetry: openTelemetry(api, { group: (name) => name.split(':')[0] }) });
+    await advanceUntilSettled(
+      trueClock,
+      locks.using('seat:1', () => {}),
+    );
+    await advanceUntilSettled(trueClock, locks.checkHealth());
+    await advanceUntilSettled(
+      trueClock,
+      locks.runOnce('report', { periodMs: 1_000 }, () => {}),
+    );
+    const election = locks.elect('leader', () => {});
+    await advanceTime(trueClock, 100);
+    await advanceUntilSettled(trueClock, election.resign());
+    expect(measured.filter((line) => line.startsWith('redlock.held'))).toEqual(
+      ['lock seat', 'probe', 'job report', 'election leader'].flatMap((each) => [
+        `redlock.held 1 ${each}`,
+        `redlock.held -1 ${each}`,
+      ]),
+    );
+  });
+
+  it('records no failed span or refusal for probes that overlap or fail', async () => {
+    const { client, nodes, trueClock } = quorumFixture(1);
+    const locks = client({ telemetry: openTelemetry(api) });
+    const probe = async () =>
+      (await advanceUntilSettled(trueClock, Promise.all([locks.checkHealth(), locks.checkHealth()]))).value;
+    expect(await probe()).toMatchObject([{ isReady: true }, { isReady: true }]);
+    nodes[0]!.engine.call('CONFIG', 'SET', 'maxmemory', '1');
+    expect(await probe()).toMatchObject([{ isReady: false }, { isReady: false }]);
+    expect(spans.filter(({ status }) => status !== undefined)).toEqual([]);
+    expect(measured.filter((line) => line.includes('refusals'))).toEqual([]);
+  });
+
+  it.each([{ group: 'seats' }, { groups: () => 'seats' }])('refuses the options %j', (options) => {
+    expect(() => openTelemetry(api, options as never)).toThrow('The only option');
   });
 
   it('records a pause and its duration', async () => {

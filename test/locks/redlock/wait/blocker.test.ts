@@ -213,11 +213,11 @@ describe.each(quickSample(KINDS, 1))('%s', (_kind, names, options) => {
 
   it.each<[keyof typeof FAULTS, string[]]>([
     ['dead', ['ECONNREFUSED']],
-    ['frozen', ['no answer within']],
+    ['frozen', ["doesn't answer"]],
     ['full', ['OOM']],
-    ['restarted', []],
-  ])('warns at most once while calls wait for a server that is %s', async (fault, causes) => {
-    const warnings = captureWarnings('TIDELOCK_OUTAGE');
+    ['restarted', ['grace period', 'resumed']],
+  ])('logs the pause once while calls wait for a server that is %s', async (fault, causes) => {
+    const warnings = captureWarnings('TIDELOCK_PAUSE');
     const { trueClock, node, pod } = serviceFixture();
     const locks = pod();
     await locks.using('warm-up', ignore);
@@ -236,7 +236,7 @@ it.each<[keyof typeof FAULTS, LockOptions]>([
   ['dead', { permits: 8 }],
   ['dead', { shared: true }],
 ])(
-  'after Redis was %s, a whole burst with %j reports the contention that followed',
+  'after Redis was %s, a whole burst with %j reports the contention or the backlog that followed',
   async (fault, options) => {
     const { trueClock, node, pod, pause } = serviceFixture();
     const [locks, rival] = [pod(), pod()];
@@ -248,28 +248,30 @@ it.each<[keyof typeof FAULTS, LockOptions]>([
     const calls = Array.from({ length: 8 }, () =>
       locks
         .acquire('job', { ...options, waitMs: 15_000 })
-        .catch((error: LockUnavailable) => error.isContention),
+        .catch(({ isContention, message }: LockUnavailable) => [
+          isContention,
+          /paused the locks for/.test(message),
+        ]),
     );
     await advanceUntilSettled(trueClock, Promise.all(calls), 100);
-    expect(await Promise.all(calls)).toEqual(Array(8).fill(true));
+    // The grace period has taken most of the wait.
+    const isPause = fault === 'restarted';
+    expect(await Promise.all(calls)).toEqual(Array(8).fill([!isPause, isPause]));
   },
 );
 
-it('warns of each long outage, but not of contention or of a call that throws', async () => {
-  const warnings = captureWarnings('TIDELOCK_OUTAGE');
+it.each<[string, (locks: Redlock) => Promise<unknown>]>([
+  ['acquire', (locks) => locks.acquire('job', { waitMs: 30_000 })],
+  ['runOnce', (locks) => locks.runOnce('job', { periodMs: 1_000, waitMs: 30_000 }, ignore)],
+])('%s logs an outage in which it waits, and counts one refusal', async (_, call) => {
+  const warnings = captureWarnings('TIDELOCK_PAUSE');
   const { trueClock, node, pod } = serviceFixture();
   const locks = pod();
-  const countAfter = async (call: Promise<unknown>) => {
-    await advanceUntilSettled(trueClock, call, 500);
-    await advanceTime(trueClock, 20_000, 5_000);
-    return warnings.length;
-  };
-  await pod().acquire('job', 60_000);
-  expect(await countAfter(locks.acquire('job', { waitMs: 30_000 }))).toBe(0);
+  await locks.using('warm-up', ignore);
   FAULTS.dead(node);
-  expect(await countAfter(locks.acquire('job'))).toBe(0);
-  expect(await countAfter(locks.acquire('job', { waitMs: 30_000 }))).toBe(1);
-  expect(await countAfter(locks.runOnce('job', { periodMs: 1_000, waitMs: 30_000 }, ignore))).toBe(2);
+  const { tookMs } = await advanceUntilSettled(trueClock, call(locks), 500);
+  expect([tookMs, locks.counters.refusals]).toEqual([30_000, 1]);
+  expect(warnings).toEqual([expect.stringContaining('ECONNREFUSED')]);
 });
 
 it.each([

@@ -50,7 +50,7 @@ function createService(processCount = 3) {
     }
     return clock.advanceUntil(Promise.all(calls));
   };
-  return { clock, engine, call, run };
+  return { clock, engine, processes, call, run };
 }
 
 const listErrors = (calls: readonly Ended[]) => calls.flatMap(({ error }) => error ?? []);
@@ -87,14 +87,58 @@ it('an overloaded lock fails its calls within the pause plus waitMs, and blames 
     });
 });
 
-it('a call behind a stuck holder fails as contention, waitMs after the pause', async () => {
-  const { clock, engine, call } = createService();
+it('a semaphore that is 80% busy loses no call if the queue reaches it through other locks', async () => {
+  const { clock, engine, processes } = createService();
+  const calls: Promise<unknown>[] = [];
+  for (let index = 0; index < 120; index++) {
+    if (index === 6) await engine.failover();
+    const locks = processes[index % processes.length]!;
+    const pay = () => locks.using('provider', { permits: 2 }, () => clock.sleep(800));
+    calls.push(locks.using(`seat:${index}`, pay).catch((error: unknown) => error));
+    await clock.advanceAsync(ARRIVAL_INTERVAL_MS);
+  }
+  expect((await clock.advanceUntil(Promise.all(calls))).filter(Boolean)).toEqual([]);
+});
+
+it.each([
+  [1_000, PAUSE_MS + WAIT_MS, false],
+  [4 * PAUSE_MS - SLACK_MS, PAUSE_MS + WAIT_MS, false],
+  [4 * PAUSE_MS + SLACK_MS, WAIT_MS, true],
+])(
+  '%i ms after a pause, a call behind a stuck holder fails after %i ms, as contention: %s',
+  async (afterMs, tookMs, isContention) => {
+    const { clock, engine, call } = createService(1);
+    await clock.advanceUntil(call(1));
+    await engine.failover();
+    await clock.advanceUntil(call(1));
+    await clock.advanceAsync(afterMs);
+    const [, failed] = await clock.advanceUntil(Promise.all([call(40_000), call(1)]));
+    expect(failed).toMatchObject({ tookMs: expect.closeTo(tookMs, -3.4), error: { isContention } });
+  },
+);
+
+it("an outage during a backlog doesn't cut short the calls that are waiting in it", async () => {
+  const { clock, engine, call } = createService(1);
   await clock.advanceUntil(call(1));
   await engine.failover();
-  const calls = [call(60_000), call(60_000), call(60_000), call(60_000)];
-  const failed = (await clock.advanceUntil(Promise.all(calls))).filter(({ error }) => error);
-  expect(failed.map(({ error }) => error?.isContention)).toEqual([true, true, true]);
-  for (const { tookMs } of failed) expect(tookMs).toBeLessThan(PAUSE_MS + WAIT_MS + SLACK_MS);
+  await clock.advanceUntil(call(1));
+  const calls = Promise.all(Array.from({ length: 20 }, () => call(1_000)));
+  await clock.advanceAsync(WAIT_MS + SLACK_MS);
+  engine.call('CONFIG', 'SET', 'maxmemory', '1');
+  await clock.advanceAsync(3_000);
+  engine.call('CONFIG', 'SET', 'maxmemory', '0');
+  expect(listErrors(await clock.advanceUntil(calls))).toEqual([]);
+});
+
+it("a call that skips the grace period doesn't wait longer because others do", async () => {
+  const { clock, engine, call } = createService(1);
+  await clock.advanceUntil(call(1));
+  await engine.failover();
+  const paused = call(1);
+  await clock.advanceAsync(500);
+  const skip = () => call(WAIT_MS + SLACK_MS, { skipGracePeriod: true });
+  const [, , failed] = await clock.advanceUntil(Promise.all([paused, skip(), skip()]));
+  expect(failed).toMatchObject({ tookMs: WAIT_MS, error: { isContention: true } });
 });
 
 it('a call with its own waitMs keeps that limit, and blames a pause that has used up most of it', async () => {
@@ -104,13 +148,4 @@ it('a call with its own waitMs keeps that limit, and blames a pause that has use
   const ahead = Array.from({ length: 10 }, () => call(1_000));
   const [own] = await clock.advanceUntil(Promise.all([call(1, { waitMs: 30_000 }), ...ahead]));
   expect(own).toMatchObject({ tookMs: 30_000, error: { isContention: false } });
-});
-
-it('once a backlog has drained, a busy lock fails its calls after waitMs again, as contention', async () => {
-  const { clock, call, run } = createService(1);
-  await run(5_000, 1);
-  await clock.advanceAsync(1_000);
-  const calls = await clock.advanceUntil(Promise.all(Array.from({ length: 20 }, () => call(1_000))));
-  expect(new Set(listErrors(calls).map(({ isContention }) => isContention))).toEqual(new Set([true]));
-  expect(Math.max(...calls.map(({ tookMs }) => tookMs))).toBeLessThan(WAIT_MS + SLACK_MS);
 });

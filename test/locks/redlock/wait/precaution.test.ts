@@ -74,9 +74,10 @@ describe('the first lock on a server without lock data', () => {
     );
     // A server reports its uptime in whole seconds, and tidelock rounds that down.
     expect([value, tookMs >= waitMs, tookMs <= (waitMs && waitMs + 2_500)]).toEqual([1, true, true]);
-    expect(warnings).toEqual(
-      waitMs === 0 ? [] : [expect.stringMatching(/wait about 10 s.*quarantineNewServers: false/)],
+    const seconds = warnings.map((each) =>
+      Number(/wait about (\d+) s.*quarantineNewServers: false/.exec(each)?.[1]),
     );
+    expect(seconds).toEqual(waitMs === 0 ? [] : [expect.closeTo(tookMs / 1_000, -0.3)]);
   });
 
   const [suite, test] = [() => {}, () => {}];

@@ -1,7 +1,7 @@
 /** What a service shows while a grace period or an outage holds up its lock calls. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { LOCK_CHANNELS, Redlock } from '../../../../src/redlock.ts';
+import { type GrantEvent, LOCK_CHANNELS, type LockUnavailable, Redlock } from '../../../../src/redlock.ts';
 import { createCachingEngine } from '../../../support/compile-cache.ts';
 import { createTrueClock } from '../../../support/redlock/quorum.ts';
 import { SEED } from '../../../support/seed.ts';
@@ -95,6 +95,45 @@ it('a key of the wrong type is no pause', async () => {
   expect(lines).toEqual([]);
 });
 
+it('a call that keeps waiting for a key of the wrong type says so once', async () => {
+  const { clock, engine, locks, lines } = await createService();
+  engine.call('LPUSH', 'lock:{broken}', 'x');
+  await expect(clock.advanceUntil(locks.acquire('broken', { waitMs: 20_000 }))).rejects.toThrow();
+  expect(lines).toEqual([expect.stringMatching(/still waiting.*WRONGTYPE/)]);
+});
+
+it('an error gives one figure, the time that is left when it is thrown', async () => {
+  const { clock, engine, locks } = await createService();
+  await engine.failover();
+  const calls = Array.from({ length: 50 }, (_, index) =>
+    locks
+      .acquire(`name ${index}`, { waitMs: 20_000 })
+      .catch(({ message }: Error) => message.match(/\d+ m?s\b/g)),
+  );
+  expect(await clock.advanceUntil(Promise.all(calls))).toEqual(Array(50).fill(['6 s']));
+});
+
+it.each([
+  [10_000, 0],
+  [80_000, 1],
+])(
+  'with a maxTtlMs of %i, an election reports %i errors in the first 15 s of a failover',
+  async (maxTtlMs, count) => {
+    const { clock, engine } = await createService();
+    const [locks, errors] = [new Redlock([engine], { clock, maxTtlMs, prefix: 'own:' }), [] as string[]];
+    await clock.advanceUntil(locks.using('first', () => {}));
+    await engine.failover();
+    const election = locks.elect('a', () => {}, {
+      onError: (error) => errors.push((error as LockUnavailable).message),
+    });
+    await clock.advanceAsync(15_000);
+    expect(errors).toEqual(Array(count).fill(expect.stringMatching(/three independent servers$/)));
+    await clock.advanceAsync(maxTtlMs + 2_000);
+    expect(election.isLeader).toBe(true);
+    await clock.advanceUntil(locks.close());
+  },
+);
+
 it('rare calls that fail in one outage report it once', async () => {
   const { clock, engine, locks, lines } = await createService();
   await engine.kill();
@@ -175,6 +214,21 @@ describe('checkHealth', () => {
     const closed = locks.close({ drainMs: 60_000 });
     expect(await locks.checkHealth()).toMatchObject({ isReady: false });
     await clock.advanceUntil(closed);
+  });
+
+  it("isn't misled by the lock of a probe that has died, or by the options of the locks", async () => {
+    const { clock, engine } = await createService();
+    const open = () => new Redlock([engine], { clock, ttlMs: 600_000, minValidityMs: 9_000 });
+    const names: string[] = [];
+    const record = (event: unknown) => names.push(...(event as GrantEvent).resources);
+    subscribe(LOCK_CHANNELS.grant, record);
+    onTestFinished(() => void unsubscribe(LOCK_CHANNELS.grant, record));
+    expect(await clock.advanceUntil(open().checkHealth())).toMatchObject({ isReady: true });
+    await clock.advanceUntil(open().acquire(names[0]!));
+    engine.call('CONFIG', 'SET', 'maxmemory', '1');
+    const locks = open();
+    expect(await clock.advanceUntil(locks.checkHealth())).toMatchObject({ isReady: false });
+    expect(locks.counters.refusals).toBe(0);
   });
 
   it('is ready while a majority is', async () => {
