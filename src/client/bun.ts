@@ -13,6 +13,7 @@ import type { Send } from './direct-command.ts';
 import type { Instance } from './instance.ts';
 import { type BunClient, bunSenderOf } from './native-client.ts';
 import { ReconnectLimit } from './reconnect-limit.ts';
+import { REPLACE_CLIENT } from './remedies.ts';
 import { closeOnAbort, type SubscriptionSource, subscriptionMethodsOf } from './subscriber.ts';
 import { type Connection, currentConnection, replaceConnection } from './transport/connection.ts';
 import { rawTransport } from './transport/raw.ts';
@@ -49,6 +50,7 @@ export function bunInstance(client: BunClient, name: string): Instance {
   const evaluate = createEvaluate(rawTransport(send, () => connection.identify()));
   return {
     name,
+    remedies: REPLACE_CLIENT,
     showsResends: () => true,
     evaluate,
     evaluateOnDisk: createEvaluateOnDisk({

@@ -14,6 +14,11 @@ export function isReadOnlyError(error: unknown): boolean {
   return isError(error) && /\bREADONLY\b|WAITAOF cannot be used with replica/.test(error.message);
 }
 
+/** Whether the client has given up waiting for a reply. node-redis's error has no message. */
+export function isTimeoutError(error: Error): boolean {
+  return /time(d )?out/i.test(error.constructor.name + error.message);
+}
+
 /** Whether a sharded server has rejected a call because its keys are in different hash slots. */
 export function isCrossSlotError(error: unknown): boolean {
   return isError(error) && /CROSSSLOT|(same|several|different) (hash )?slots?/i.test(error.message);

@@ -17,6 +17,7 @@ import {
   glideTransport,
   isGlideCluster,
 } from './native-client.ts';
+import { REPLACE_CLIENT } from './remedies.ts';
 import { replaceConnection } from './transport/connection.ts';
 import { createEvaluate } from './transport/sender.ts';
 import { hasLibraryMethod } from './transport/stock-method.ts';
@@ -50,6 +51,7 @@ export function glideInstance(client: GlideClient, name: string): Instance {
   return {
     name: address === undefined ? name : `${address.host}:${address.port ?? 6379}`,
     isCluster,
+    remedies: REPLACE_CLIENT,
     showsResends: () => !isCluster && hasLibraryMethod(client, 'customCommand'),
     host: () => addresses[0]?.host,
     evaluate: async (script, keys, args) => {

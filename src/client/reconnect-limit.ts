@@ -1,19 +1,18 @@
 /** Limits reconnects that could otherwise repeat in a loop, such as those to get off a replica to which the address still leads. */
 
-const MIN_INTERVAL_MS = 5_000;
-
 export class ReconnectLimit {
+  readonly #intervalMs: number;
   #startedAtMs = Number.NEGATIVE_INFINITY;
 
-  /** Returns true at most once in five seconds. */
-  tryStart(nowMs: number): boolean {
-    // Redlock objects may have different clocks.
-    if (Math.abs(nowMs - this.#startedAtMs) < MIN_INTERVAL_MS) return false;
-    this.#startedAtMs = nowMs;
-    return true;
+  constructor(intervalMs = 5_000) {
+    this.#intervalMs = intervalMs;
   }
 
-  reset(): void {
-    this.#startedAtMs = Number.NEGATIVE_INFINITY;
+  /** Returns true at most once in each interval. */
+  tryStart(nowMs: number): boolean {
+    // Redlock objects may have different clocks.
+    if (Math.abs(nowMs - this.#startedAtMs) < this.#intervalMs) return false;
+    this.#startedAtMs = nowMs;
+    return true;
   }
 }

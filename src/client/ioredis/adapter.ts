@@ -5,6 +5,7 @@
 
 import { createEvaluateOnFormerMaster, type Master } from '../former-master.ts';
 import type { Instance, ServerLocation } from '../instance.ts';
+import { IOREDIS_REMEDIES, REPLACE_CLIENT } from '../remedies.ts';
 import { subscriptionMethodsOf } from '../subscriber.ts';
 import { rejectCallbackClient } from '../transport/callback-client.ts';
 import { hasMethod } from '../transport/has-method.ts';
@@ -64,6 +65,7 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
   return {
     name: address,
     isCluster: client.isCluster === true,
+    remedies: client.isCluster === true ? REPLACE_CLIENT : IOREDIS_REMEDIES,
     showsResends: () =>
       createMethodChecks(client).isStock('EVALSHA') && hasLibraryMethod(client, 'sendCommand', 'connect'),
     maxQueueMs: () => maxQueueMsOf(watched.options),

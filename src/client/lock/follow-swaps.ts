@@ -140,7 +140,7 @@ class SwapFollower {
 }
 
 /** Copies an instance, and replaces each of its methods with one that calls the current instance. */
-function delegateMethods(first: Instance, current: () => Instance): Instance {
+export function delegateMethods(first: Instance, current: () => Instance): Instance {
   const methods: Record<string, Method> = {};
   for (const [name, member] of Object.entries(first))
     if (typeof member === 'function') methods[name] = (...args) => Reflect.get(current(), name)?.(...args);

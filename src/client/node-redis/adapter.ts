@@ -7,6 +7,7 @@ import { createServerQueries, fetchInfo, fetchRunIdIfFsyncAlways } from '../appe
 import { guardDirectCommands, type Send } from '../direct-command.ts';
 import { createEvaluateOnFormerMaster } from '../former-master.ts';
 import type { Instance, ServerLocation } from '../instance.ts';
+import { NODE_REDIS_REMEDIES, REPLACE_CLIENT } from '../remedies.ts';
 import { fetchServerKey, fetchServerKeys } from '../server-key.ts';
 import { createChannelPrefixer, subscriptionMethodsOf } from '../subscriber.ts';
 import { hasMethod } from '../transport/has-method.ts';
@@ -84,6 +85,7 @@ export function nodeRedisInstance(client: NodeRedisClient, name: string): Instan
   const isClosed = createIsClosed(unwrapView(client));
   const watch = watchOf(client);
   return {
+    remedies: REPLACE_CLIENT,
     ...instance,
     ...(hidesItsClient(client) && hasMethod(client, 'on') && { weakness: 'several-databases' }),
     showsResends: () => instance.weakness === undefined && isUnwrappedClient(client),
@@ -144,6 +146,7 @@ function plainInstance(client: PlainClient, name: string, unwritten: UnwrittenRe
   return {
     name: addressOf(client) ?? name,
     host: () => findHost(client),
+    remedies: NODE_REDIS_REMEDIES,
     evaluate: createEvaluate(transport),
     evaluateOnDisk: evaluateOnDiskOf(client, transport, send),
     ...createServerQueries(createSend(client, send)),

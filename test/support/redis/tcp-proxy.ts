@@ -43,6 +43,11 @@ export class TcpProxy {
     for (const socket of this.#sockets) socket.destroy();
   }
 
+  /** The same with a TCP reset. After a close, it depends on timing whether a client sees an error. */
+  resetConnections(): void {
+    for (const socket of this.#sockets) socket.resetAndDestroy();
+  }
+
   /** Closes a connection instead of forwarding the next reply that contains this text. */
   dropReplyContaining(text: string): void {
     this.#textToDrop = text;

@@ -35,6 +35,7 @@ const REDLOCK_OPTION_NAMES = [
     tombstoneMs: true,
     counterIdleMs: true,
     prefix: true,
+    failoverClient: true,
     telemetry: true,
     clock: true,
     world: true,

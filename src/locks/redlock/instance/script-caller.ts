@@ -5,11 +5,15 @@
  * started a grace period if necessary. The result of a script with `needsCheck` is therefore only used if the script has found
  * the data unchanged since a check, and this client has checked the server on its current connection. Otherwise the result
  * is discarded, and the call is repeated after a check.
+ *
+ * A master can also be demoted while its clients stay connected, and then accepts writes if it has `replica-read-only no`. So a
+ * script checks the server's role, unless one has just done that.
  */
 
 import { isError } from '../../../base/error.ts';
 import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import { redactArguments } from '../../../base/input/credentials.ts';
+import { isReadOnlyError } from '../../../client/classify-error.ts';
 import type { Instance } from '../../../client/instance.ts';
 import type { RestartCheck } from '../core/restart-check.ts';
 import { parseReplies, type ScriptReply } from '../message/answer.ts';
@@ -26,10 +30,14 @@ import type { ServerHealth } from './server-health.ts';
 
 /** One repeat isn't always enough, because the server may restart again in between. */
 const MAX_REPEATS = 3;
+/** Asking for the role in every call would cost the server a tenth more. */
+const MAX_ROLE_AGE_MS = 1_000;
 
 /** A batch of requests for one script, until it is answered. */
 export interface BatchCall {
   readonly batch: readonly { readonly request: Request }[];
+  /** When its first request was made, on the monotonic clock. */
+  readonly requestedAtMs: number;
   /** Whether the sender is still on the stack, so that an immediate result has to be deferred. */
   isInsideSendCall: boolean;
   /** The record that the call has last named. */
@@ -58,6 +66,8 @@ export class ScriptCaller<Call extends BatchCall> {
   repliesAsynchronously = false;
   readonly #with: CallerCollaborators<Call>;
   #lastTag = 0;
+  /** When the last call was made that has shown the server to be a master. */
+  #masterSeenAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(collaborators: CallerCollaborators<Call>) {
     this.#with = collaborators;
@@ -67,7 +77,8 @@ export class ScriptCaller<Call extends BatchCall> {
     const { instance, restartCheck, records, health, heads, merger, scripts, signal } = this.#with;
     const { request } = call.batch[0]!;
     const definition = request.script;
-    const head = heads(definition, restartCheck.detection);
+    const checksRole = definition.head === 'record' && this.#isRoleDue(call);
+    const head = heads(definition, checksRole ? `master ${restartCheck.detection}` : restartCheck.detection);
     call.record = records.firstKeyOf(request);
     if (definition.needsCheck === true) {
       // The first check of a record is sent right ahead of the call, so that it costs no round trip.
@@ -80,6 +91,7 @@ export class ScriptCaller<Call extends BatchCall> {
     const script = scripts[definition.name as ScriptName];
     const { onDiskWithinMs } = head;
     const receive = (result: CallResult): void => {
+      if (checksRole && !isError(result)) this.#masterSeenAtMs = call.requestedAtMs;
       if (call.isInsideSendCall) realQueueMicrotask(() => receive(result));
       else this.#onResult(call, result);
     };
@@ -87,6 +99,14 @@ export class ScriptCaller<Call extends BatchCall> {
     const isAsynchronous = evalScript(instance, { script, keys, args, tag, signal, onDiskWithinMs }, receive);
     if (onDiskWithinMs === undefined) this.repliesAsynchronously = isAsynchronous;
     call.isInsideSendCall = false;
+  }
+
+  /** A cluster's replicas redirect every script. */
+  #isRoleDue({ requestedAtMs }: Call): boolean {
+    const { instance, restartCheck } = this.#with;
+    return (
+      requestedAtMs - this.#masterSeenAtMs >= MAX_ROLE_AGE_MS && restartCheck.hasInfo && !instance.isCluster
+    );
   }
 
   /**
@@ -123,6 +143,7 @@ export class ScriptCaller<Call extends BatchCall> {
 
   #fail(call: Call, error: Error): void {
     const { scripts, prefix, onReplies } = this.#with;
+    if (isReadOnlyError(error)) this.#masterSeenAtMs = Number.NEGATIVE_INFINITY;
     redactArguments(error);
     nameMissingPermission(error, Object.values(scripts), prefix);
     onReplies(call, parseReplies(call.batch, error), error);

@@ -39,6 +39,7 @@ export class ServerHealth implements TimedOperation {
   readonly #instance: Instance;
   readonly #options: HealthOptions;
   readonly #progress: ServerProgress;
+  readonly #onLateReply: (call: HealthSample) => void;
   #timedCall: HealthSample | undefined;
   #state = RESPONSIVE;
   /** The last vote, if it was a failure or a refusal to grant any lock, as in a grace period. */
@@ -54,7 +55,8 @@ export class ServerHealth implements TimedOperation {
    */
   readonly #slotAskedAtMs = new Map<string, number>();
 
-  constructor(instance: Instance, options: HealthOptions) {
+  constructor(instance: Instance, options: HealthOptions, onLateReply: (call: HealthSample) => void) {
+    this.#onLateReply = onLateReply;
     this.#instance = instance;
     this.#options = options;
     this.#progress = new ServerProgress(options.world);
@@ -193,6 +195,7 @@ export class ServerHealth implements TimedOperation {
 
   onDue(): void {
     const nowMs = this.#options.world.monotonicMs();
+    if (this.#timedCall !== undefined) this.#onLateReply(this.#timedCall);
     this.#timedCall = undefined;
     this.#state = afterTimeout(this.#state, nowMs);
     this.#lastSilentAtMs = nowMs;

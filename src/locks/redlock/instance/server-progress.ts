@@ -9,6 +9,8 @@ export interface HealthSample {
   /** When its first request was made. */
   readonly requestedAtMs: number;
   readonly batch: readonly unknown[];
+  /** The record that it has named. */
+  record: string;
 }
 
 export class ServerProgress {

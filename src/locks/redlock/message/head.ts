@@ -43,7 +43,10 @@ export interface CallHead {
 }
 
 /** Heads are cached, and compared by identity, so that a call to several instances is encoded once. */
-export type HeadLookup = (script: ScriptDefinition, detection: RestartDetection) => CallHead;
+export type HeadLookup = (script: ScriptDefinition, detection: Detection) => CallHead;
+
+/** The argument `detection` of part/record.lua. */
+type Detection = RestartDetection | `master ${RestartDetection}`;
 
 export interface HeadOptions {
   readonly layout: KeyLayout;
@@ -86,7 +89,7 @@ export function createHeadLookup(options: HeadOptions, publish: string): HeadLoo
     return { keysFor: keysFor[head], args, onDiskWithinMs: waitsForDisk ? options.diskTimeoutMs : undefined };
   };
   // Two definitions can share a name, and differ in `waitsForDisk`.
-  const built: { [Each in RestartDetection]?: WeakMap<object, CallHead> } = {};
+  const built: { [Each in Detection]?: WeakMap<object, CallHead> } = {};
   return (script, detection) => {
     const heads = (built[detection] ??= new WeakMap());
     const known = heads.get(script);

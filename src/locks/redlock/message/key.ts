@@ -84,6 +84,11 @@ export function evictionsKey(prefix: string): string {
   return `${prefix}evictions`;
 }
 
+/** Returns the key by which the option `failoverClient` recognises a copy of this data (see client/failover/known-servers.ts). */
+export function originKey(prefix: string): string {
+  return `${prefix}origin`;
+}
+
 /**
  * Returns the witness key, which reveals whether the data has been reloaded or copied (see part/witness.lua). Clients
  * that trust the data have their own, so that they don't hide a restart from the others.

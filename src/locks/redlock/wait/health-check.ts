@@ -1,6 +1,6 @@
 /** Implements `checkHealth`. It takes a real lock, because a server can answer reads although it is full or a replica. */
 import { LockUnavailable, type Verdict } from '../error.ts';
-import { graceLeftMs } from '../failure/advice.ts';
+import { describeStuckClient, graceLeftMs } from '../failure/advice.ts';
 import type { LockOptions } from '../option.ts';
 import { toVerdicts } from '../voting/ask-quorum.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
@@ -33,7 +33,7 @@ export async function checkHealth(
   const { settings, batchers, quorum } = context;
   const describe = (verdicts: readonly Verdict[] | undefined): LockHealth => ({
     isReady: verdicts === undefined,
-    cause: verdicts && describeCause(verdicts),
+    cause: verdicts && [describeCause(verdicts), ...describeStuckClient(context)].join('. '),
     remainingMs: (verdicts && graceLeftMs(verdicts, quorum)) || undefined,
   });
   const timeout = new AbortController();

@@ -5,9 +5,7 @@ import { pack } from 'msgpackr';
 import { createClient, createCluster } from 'redis';
 import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
 import guard from '../../../../lua/fence/guard.lua';
-import { ManualWorld } from '../../../../src/base/world.ts';
 import type { EvalClient } from '../../../../src/client/ioredis/adapter.ts';
-import { toInstance } from '../../../../src/client/lock/to-instance.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { RedisFence } from '../../../../src/locks/redlock/fence/redis-fence.ts';
 import type { LockClient } from '../../../../src/redlock.ts';
@@ -355,12 +353,6 @@ describe.runIf(oracleAvailable)('on redis-server', () => {
       await demoted.stop();
     });
     await client.replicaof('127.0.0.1', oracle.port);
-    // The address now leads to the new master, and the locks have opened a connection of their own to it.
-    client.options.port = oracle.port;
-    const locksInstance = toInstance(client, 'locks', { holdsLocks: true });
-    onTestFinished(() => locksInstance.withdrawRequests?.(new Error('closed'), new ManualWorld()));
-    locksInstance.leaveReplica?.(0);
-    await expect.poll(() => locksInstance.info?.()).toContain('role:master');
     const lock = { resources: ['failover'], token: 1 };
     await expect(new RedisFence(client).enter(lock)).rejects.toThrow('READONLY');
   });
