@@ -1,12 +1,13 @@
 /**
  * Implements FAILOVER, which swaps the roles of this engine and a replica without losing writes. Writes are paused
- * until the replica has caught up.
+ * until the replica has caught up. Unlike redis-server, it then makes sure that the replica hasn't skipped any.
  */
 import { ErrorReply } from '../../../base/reply.ts';
 import type { Timer } from '../../../base/world.ts';
 import type { Core } from '../../core/core.ts';
 import type { FailoverOptions, ServerAddress } from '../../core/port/replication.ts';
 import type { ReplicaInfo } from '../state/info.ts';
+import { countSkippedWrites } from './skipped-writes.ts';
 
 const NO_FAILOVER_IN_PROGRESS = new ErrorReply('ERR No failover in progress.');
 const FAILOVER_IN_PROGRESS = new ErrorReply('ERR FAILOVER already in progress.');
@@ -27,6 +28,8 @@ export interface DemotableMaster {
   readonly isReplica: boolean;
   readonly offset: number;
   readonly replicas: readonly ReplicaInfo[];
+  /** Returns the replica at this address, if it runs in this process. */
+  findLocalReplica(address: ServerAddress): Core | undefined;
   /** Asks the replicas for their offsets. */
   requestAcknowledgements(): void;
   /**
@@ -43,7 +46,10 @@ export class Failover {
   state: 'no-failover' | 'waiting-for-sync' | 'failover-in-progress' = 'no-failover';
   readonly #node: DemotableMaster;
   #target: ServerAddress | undefined;
+  #isForced = false;
   #timeoutTimer: Timer | undefined;
+  /** Defined while a replica is being asked for its skipped writes. */
+  #inquiry: AbortController | undefined;
 
   constructor(node: DemotableMaster) {
     this.#node = node;
@@ -62,12 +68,13 @@ export class Failover {
       if (replica.state !== 'online') throw TARGET_NOT_ONLINE;
     }
     this.#target = target;
+    this.#isForced = isForced;
     this.state = 'waiting-for-sync';
     core.clients.startPause('failover', {
       timeoutMs: timeoutMs === 0 ? MAX_PAUSE_MS : timeoutMs,
       mode: 'write',
     });
-    if (timeoutMs > 0) this.#timeoutTimer = core.world.setTimer(() => this.#onTimeout(isForced), timeoutMs);
+    if (timeoutMs > 0) this.#timeoutTimer = core.world.setTimer(() => this.#onTimeout(), timeoutMs);
     core.world.defer(() => {
       this.#node.requestAcknowledgements();
       this.promoteIfCaughtUp();
@@ -79,7 +86,7 @@ export class Failover {
    * its offset.
    */
   promoteIfCaughtUp(): void {
-    if (this.state !== 'waiting-for-sync') return;
+    if (this.state !== 'waiting-for-sync' || this.#inquiry !== undefined) return;
     const { replicas, offset } = this.#node;
     const ready = replicas.find(
       (replica) =>
@@ -87,7 +94,47 @@ export class Failover {
         replica.offset >= offset &&
         (this.#target === undefined || isSameAddress(replica.address, this.#target)),
     );
-    if (ready !== undefined) this.#swapRolesWith(ready.address);
+    if (ready === undefined) return;
+    const local = this.#node.findLocalReplica(ready.address);
+    if (this.#isForced) this.#swapRolesWith(ready.address);
+    else if (local !== undefined) this.#promoteUnlessSkipped(ready.address, local.stats.unexpectedErrors);
+    else void this.#inquire(ready.address);
+  }
+
+  async #inquire(address: ServerAddress): Promise<void> {
+    const { core, offset } = this.#node;
+    const { signal } = (this.#inquiry = new AbortController());
+    const answer = await countSkippedWrites(core.config, address, signal).catch((error: Error) => error);
+    if (signal.aborted) return;
+    this.#inquiry = undefined;
+    if (answer instanceof Error)
+      this.#refuse(
+        address,
+        `could not be asked whether it has skipped writes (${answer.message}). Let masteruser run INFO on it`,
+      );
+    else if (offset !== this.#node.offset) this.promoteIfCaughtUp();
+    else this.#promoteUnlessSkipped(address, answer);
+  }
+
+  #promoteUnlessSkipped(address: ServerAddress, skippedCount: number): void {
+    if (skippedCount === 0) this.#swapRolesWith(address);
+    else
+      this.#refuse(
+        address,
+        `has skipped writes, which would be lost (unexpected_error_replies:${skippedCount}). Its log names the commands. Use a server that supports them. If it has had a full resync since, run CONFIG RESETSTAT on it`,
+      );
+  }
+
+  #refuse({ host, port }: ServerAddress, problem: string): void {
+    const advice = `To promote it anyway, run FAILOVER TO ${host} ${port} FORCE TIMEOUT 10000`;
+    this.#node.core.log.write('warning', `Aborting failover: ${host}:${port} ${problem}. ${advice}`);
+    this.#finish();
+  }
+
+  /** Closes any connection to a replica. */
+  stopInquiry(): void {
+    this.#inquiry?.abort();
+    this.#inquiry = undefined;
   }
 
   /** Aborts the failover, as FAILOVER ABORT does. @throws ErrorReply if none is in progress */
@@ -103,9 +150,9 @@ export class Failover {
     if (this.state === 'waiting-for-sync') this.abort('This server has become a replica');
   }
 
-  #onTimeout(isForced: boolean): void {
+  #onTimeout(): void {
     if (this.state !== 'waiting-for-sync') return;
-    if (isForced && this.#target !== undefined) this.#swapRolesWith(this.#target);
+    if (this.#isForced && this.#target !== undefined) this.#swapRolesWith(this.#target);
     else this.abort('Replica never caught up before timeout');
   }
 
@@ -121,6 +168,7 @@ export class Failover {
   #finish(): void {
     this.state = 'no-failover';
     this.#timeoutTimer?.cancel();
+    this.stopInquiry();
     this.#node.core.clients.endPause('failover');
   }
 }
