@@ -3,6 +3,7 @@
 import { realpathSync } from 'node:fs';
 import { basename, normalize, relative } from 'node:path';
 import { tryOrUndefined } from '../../base/error.ts';
+import { checkSize } from '../../base/file/read-limited.ts';
 import { readExpanded } from '../../embedded/scripting/include/expand.ts';
 import type { ExpandedScript } from '../../embedded/scripting/include/expanded-script.ts';
 import type { EmbeddedScript } from '../../script-tools/project/embedded/embedded-script.ts';
@@ -12,7 +13,7 @@ import {
   parseScriptSelector,
   selectsNamedScript,
 } from '../../script-tools/project/embedded/source/script-selector.ts';
-import { readText } from '../../script-tools/project/file/read-text.ts';
+import { explainFailure, MAX_SCRIPT_MB, readText } from '../../script-tools/project/file/read-text.ts';
 import { findScripts } from '../../script-tools/project/find-scripts.ts';
 import { checkExactScript, findEmbeddedScript, scriptsIn } from '../../script-tools/project/project.ts';
 
@@ -86,6 +87,7 @@ export async function readScripts(
     if (isSourceFile(program)) continue;
     const script = await readLinkedScript(file, onFile);
     if (script.includeErrors.length > 0) throw new Error(script.includeErrors.join('\n'));
+    explainFailure(`the script ${file}`, () => checkSize(script.text.length, MAX_SCRIPT_MB));
     scripts.set(file, script);
   }
   const included = new Set(
