@@ -17,7 +17,7 @@ function parse(text: string, context: Context = {}, auth = '') {
 }
 
 it.each<[string, Context, string]>([
-  ['redis://a?db=2', { holdsLocks: true }, 'stop all holders and write redis://host:port/2.'],
+  ['redis://a?db=2', { holdsLocks: true }, 'stop any holders in database 0, and write redis://host:port/2.'],
   ['redis://a?db=2', { holdsLocks: true, source: 'REDIS_URL' }, '?db=2 in REDIS_URL could give a lock two'],
   ['unix:///a.sock?db=2', { holdsLocks: true }, 'connect over TCP'],
   ['redis://a/1?family=4&db=0', { source: 'REDIS_URL' }, 'names two databases'],
