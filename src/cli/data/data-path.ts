@@ -11,7 +11,7 @@ const SNAPSHOT_FILE_NAME = 'dump.rdb';
 /**
  * Returns the path to read data from. That is `path` itself if it is a file, or a directory with an AOF. Otherwise it is
  * the path of the RDB snapshot in that directory. Prints a warning if the user may have meant the snapshot.
- * @param appendonly true chooses the AOF, even if another server's snapshot may be newer
+ * @param appendonly true chooses the AOF, even if the snapshot is newer
  * @throws Error if there is no data at the path, or the user has to choose a file
  */
 export async function resolveDataPath(
@@ -22,14 +22,14 @@ export async function resolveDataPath(
   if (!statSync(path).isDirectory()) return path;
   const snapshotPath = join(path, SNAPSHOT_FILE_NAME);
   assertNoSwapInProgress(realDisk, path);
-  const { load, unloaded } = await chooseFile(realDisk, {
+  const { load, aof, unloaded } = await chooseFile(realDisk, {
     directory: AofDirectory.findIn(path),
     snapshotPath,
     appendonly,
   });
   if (load === 'nothing') throw new Error(`${path} contains neither ${SNAPSHOT_FILE_NAME} nor an AOF`);
-  if (load === 'snapshot') return snapshotPath;
-  if (unloaded === 'snapshot')
+  if (load === 'snapshot' && !(appendonly && aof)) return snapshotPath;
+  if (unloaded !== undefined)
     console.error(
       `Warning: reading the AOF in ${path}. The snapshot beside it may contain other data: to read that, pass ${snapshotPath}`,
     );

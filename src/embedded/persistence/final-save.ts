@@ -14,7 +14,7 @@ export type StopReason = 'close' | 'exit' | 'shutdown' | 'shutdown-save';
 interface FinalSaveFacts {
   readonly reason: StopReason;
   readonly hasSavePoints: boolean;
-  /** Whether the AOF is on, and whether the next start may load it. */
+  /** Whether the AOF is on, and whether the next start may load it. A temporary AOF doesn't excuse a missing snapshot. */
   readonly aof: 'off' | 'not-on-disk' | 'on-disk';
 }
 
@@ -24,6 +24,20 @@ function planFinalSnapshot({ reason, hasSavePoints, aof }: FinalSaveFacts): 'non
   if (!hasSavePoints) return 'none';
   // Like redis-server, SHUTDOWN fails even if the AOF has the data.
   return aof === 'on-disk' && reason !== 'shutdown' ? 'optional' : 'required';
+}
+
+/**
+ * Call it after the final snapshot, or if the user has asked for none. In that case the unsaved writes are lost, as in
+ * redis-server without an AOF, unless some of them were recovered from a crash.
+ */
+export function deleteTemporaryAof({ aof, temporaryAof, snapshot, log }: DataFiles): void {
+  temporaryAof.stopWaiting();
+  if (!aof.isTemporary || (aof.isAdopted && snapshot.saveCount === 0)) return;
+  try {
+    aof.turnOff();
+  } catch (error) {
+    log(`The temporary AOF could not be deleted: ${(error as Error).message}`, 'warning');
+  }
 }
 
 export class FinalSave {
@@ -39,9 +53,10 @@ export class FinalSave {
 
   /** Whether there are acknowledged writes that only a snapshot would keep. */
   get #hasUnsavedWrites(): boolean {
-    return (
-      !this.#files.aof.mayBeOnDisk && this.#core.stats.unsavedChanges > 0 && this.#snapshotPlan !== 'none'
-    );
+    const { aof, disk } = this.#files;
+    const isDeleted = aof.isTemporary && disk.peek(aof.directory.manifestPath) === undefined;
+    const isInAof = aof.mayBeOnDisk && !isDeleted;
+    return !isInAof && this.#core.stats.unsavedChanges > 0 && this.#snapshotPlan !== 'none';
   }
 
   /**
@@ -53,6 +68,7 @@ export class FinalSave {
     let failure: unknown;
     try {
       if (lock?.isLost() !== true) yield* this.#saveSnapshot(signal);
+      if (lock?.isLost() !== true) deleteTemporaryAof(this.#files);
       if (lock?.isLost() !== true) yield* aof.recordSnapshot(signal);
     } catch (error) {
       failure = error;
@@ -74,11 +90,12 @@ export class FinalSave {
   }
 
   get #snapshotPlan(): ReturnType<typeof planFinalSnapshot> {
-    const { status, mayBeOnDisk } = this.#files.aof;
+    const { status, mayBeOnDisk, isTemporary } = this.#files.aof;
+    const onDisk = isTemporary ? 'off' : 'on-disk';
     return planFinalSnapshot({
       reason: this.#reason,
       hasSavePoints: this.#core.config.save.trim() !== '',
-      aof: status === 'off' ? 'off' : mayBeOnDisk ? 'on-disk' : 'not-on-disk',
+      aof: status === 'off' ? 'off' : mayBeOnDisk ? onDisk : 'not-on-disk',
     });
   }
 

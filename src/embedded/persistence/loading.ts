@@ -26,6 +26,8 @@ import { writeRdbSync } from './snapshot/dataset-writer.ts';
 
 export interface StartupOptions extends LoadOptions {
   readonly appendonly?: boolean | undefined;
+  /** If neither this nor `appendonly` is set, the engine keeps a temporary AOF. */
+  readonly save?: string | undefined;
 }
 
 /** The parts of the persistence manager that loading relies on. */
@@ -80,15 +82,22 @@ export class Loading {
       this.#jobs.enter('loading', { hasData: true });
       if (loaded.report !== undefined) deliverReport(core, (this.lastLoad = loaded.report), options);
       throwIfClosed();
-      core.config.appendonly = options.appendonly ?? loaded.aofReport !== undefined;
+      const { aof, unloaded } = loaded.choice;
+      core.config.appendonly = options.appendonly ?? (aof !== undefined && !aof.manifest?.isTemporary);
+      const usesTemporaryAof = (options.appendonly ?? options.save) === undefined && !core.config.appendonly;
+      const isRecovering = usesTemporaryAof && loaded.aofReport !== undefined;
+      files.aof.isTemporary = isRecovering;
       await runProcedureAsync(prepareFiles(core, files, loaded));
       await files.lock?.finishTakeover();
       throwIfClosed();
-      this.endLoading();
+      if (usesTemporaryAof && !isRecovering) files.temporaryAof.startAtFirstWrite(loaded.deletions);
       // The files have missed any `restore()` during the load.
-      if (core.stats.unsavedChanges > 0) this.#host.dataReplaced();
-      // The next save replaces a snapshot that was set aside, even if nothing is written until then.
-      if (loaded.choice.unloaded === 'snapshot') core.stats.unsavedChanges++;
+      const hasChanged = core.stats.unsavedChanges > 0;
+      if (hasChanged) files.temporaryAof.forgetSnapshot();
+      this.endLoading();
+      if (hasChanged) this.#host.dataReplaced();
+      // The next save replaces a snapshot that was set aside or is behind, even if nothing is written until then.
+      if (unloaded === 'snapshot' || isRecovering) core.stats.unsavedChanges++;
       this.#jobs.dispatch();
       // Start expiring the loaded keys. A replica leaves that to its master.
       if (core.config.replicaof === '') this.#host.scheduleTick();
@@ -105,6 +114,7 @@ export class Loading {
   dropData(): boolean {
     if (this.#jobs.state.phase !== 'running') return false;
     this.#core.effects.flush();
+    this.#files?.temporaryAof.forgetSnapshot();
     this.#beginLoading();
     try {
       if (this.#files?.aof.status === 'complete') this.#files.aof.flush();
@@ -128,7 +138,7 @@ export class Loading {
     } catch (error) {
       this.#host.log(`CONFIG SET appendonly has failed: ${(error as ErrorReply).text}`, 'warning');
     }
-    config.appendonly = (this.#files?.aof.status ?? 'off') !== 'off';
+    config.appendonly = this.#files?.aof.isEnabled === true;
   }
 
   recoverData(): boolean {
@@ -179,7 +189,8 @@ export class Loading {
     if (this.#files === undefined) throw NO_DATA_DIRECTORY;
     const { aof } = this.#files;
     const { files } = aof;
-    if (files === undefined) throw aof.status === 'off' ? AOF_IS_OFF : REWRITE_IN_PROGRESS;
+    if (!aof.isEnabled) throw AOF_IS_OFF;
+    if (files === undefined) throw REWRITE_IN_PROGRESS;
     if (isStopping(this.#jobs.state)) throw ENGINE_CLOSED;
     this.#reloadWith(() => {
       this.#core.effects.flush();

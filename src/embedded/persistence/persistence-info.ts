@@ -46,7 +46,7 @@ function buildAofInfo({ jobs, files }: InfoSources): PersistenceInfo {
   const aof = files?.aof;
   const { running, baseFailures } = jobs.state;
   const isRewriting = running?.kind === 'base';
-  const isOn = aof !== undefined && aof.status !== 'off';
+  const isOn = aof?.isEnabled === true;
   // A first base file that is waiting for its turn needs no place in the queue, because it is due anyway.
   const isWaitingToStart = aof?.status === 'starting' && !isRewriting && baseFailures.count === 0;
   return {

@@ -21,6 +21,7 @@ import type {
   SnapshotTransfer,
 } from '../core/port/persistence.ts';
 import { AppendOnlyFile } from './aof/append-only-file.ts';
+import { TemporaryAof } from './aof/temporary-aof.ts';
 import type { Disk } from './disk/disk.ts';
 import { type DiskProcedure, runProcedureAsync, runProcedureSync } from './disk/disk-operation.ts';
 import { FileReplacer } from './disk/file-replacer.ts';
@@ -160,16 +161,20 @@ export class PersistenceManager implements Persistence {
   /** If the AOF is off, this does nothing, unlike redis-server, which writes a base file that it never reads. */
   rewriteAof({ schedules }: { readonly schedules: boolean }): 'started' | 'scheduled' {
     if (this.#isRewriting) throw REWRITE_IN_PROGRESS;
-    return this.#isAofOn ? this.#startOrSchedule('base', schedules) : 'started';
+    const isOn = (this.#files?.aof.status ?? 'off') !== 'off';
+    return isOn ? this.#startOrSchedule('base', schedules) : 'started';
   }
 
   setAofEnabled(isOn: boolean): void {
     if (this.#jobs.state.phase === 'loading') return void (this.#loading.deferredAofSetting = isOn);
-    if (isOn === this.#isAofOn) return;
-    const { aof } = this.#requireFiles();
+    if (isOn === (this.#files?.aof.isEnabled ?? false)) return;
+    const { aof, temporaryAof } = this.#requireFiles();
     if (this.#jobs.state.phase === 'closed') throw ENGINE_CLOSED;
     if (isOn) {
-      aof.turnOn();
+      // A temporary AOF protects the writes until the rewrite replaces it.
+      temporaryAof.start();
+      if (aof.status === 'off') aof.turnOn();
+      aof.isTemporary = false;
       this.#startOrSchedule('base', false);
       return;
     }
@@ -192,7 +197,7 @@ export class PersistenceManager implements Persistence {
     this.#core.stats.unsavedChanges++;
     const { phase } = this.#jobs.state;
     if (phase === 'loading' || phase === 'closed') return;
-    const { aof } = this.#files;
+    const { aof, temporaryAof } = this.#files;
     this.#cancelRewrites();
     // The next write is acknowledged as durable, and belongs to the new data, so this can't wait in the queue.
     if (aof.mayBeOnDisk)
@@ -201,6 +206,8 @@ export class PersistenceManager implements Persistence {
         this.#attempt(() => aof.replaceBase(), 'rewrite the AOF'),
       );
     if (aof.status === 'complete') aof.rewriteCount++;
+    temporaryAof.forgetSnapshot();
+    temporaryAof.start();
     if (this.#savePoints().length > 0) void this.#jobs.request('snapshot');
     this.#scheduleTick();
   }
@@ -310,10 +317,6 @@ export class PersistenceManager implements Persistence {
     });
   }
 
-  get #isAofOn(): boolean {
-    return (this.#files?.aof.status ?? 'off') !== 'off';
-  }
-
   get #isRewriting(): boolean {
     return this.#jobs.state.running?.kind === 'base';
   }
@@ -339,8 +342,9 @@ export class PersistenceManager implements Persistence {
       warn,
       startWriter,
       formatRestoreCommand,
+      getAofPosition: () => aof.position,
     });
-    const aof = new AppendOnlyFile(this.#core, {
+    const aof: AppendOnlyFile = new AppendOnlyFile(this.#core, {
       ...{ directory, disk, snapshot, log, warn, startWriter },
       isDiskBusy: () => this.#jobs.state.running !== undefined,
       hasLostDirectoryLock: () => this.#hasLostDirectoryLock,
@@ -353,7 +357,15 @@ export class PersistenceManager implements Persistence {
     lock?.setLostListener(() =>
       log(`Writes are rejected from now on, because ${describeLockLoss(directory)}`, 'warning'),
     );
-    return { snapshot, aof, disk, lock, log, warn };
+    return {
+      snapshot,
+      aof,
+      temporaryAof: new TemporaryAof(this.#core, aof, snapshot),
+      disk,
+      lock,
+      log,
+      warn,
+    };
   }
 
   #requireFiles(): DataFiles {
@@ -379,6 +391,7 @@ export class PersistenceManager implements Persistence {
   #onStateChange(): void {
     const { executor } = this.#core;
     const { running, queue, snapshotFailedAtMs } = this.#jobs.state;
+    if (isStopping(this.#jobs.state)) this.#files?.temporaryAof.stopWaiting();
     if (running === undefined) this.#progress = undefined;
     if (running === undefined && queue.length > 0 && executor.busyScripts.isActive)
       executor.busyScripts.runWhenIdle(() => this.#jobs.dispatch());

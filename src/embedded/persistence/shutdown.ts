@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import type { Core } from '../core/core.ts';
 import { runProcedureAsync, runProcedureSync } from './disk/disk-operation.ts';
 import { isMissingFileError } from './disk/path-exists.ts';
-import { FinalSave, type StopReason } from './final-save.ts';
+import { deleteTemporaryAof, FinalSave, type StopReason } from './final-save.ts';
 import type { JobQueue } from './job/job-queue.ts';
 import { describeLockLoss } from './lock/lock-guarded-disk.ts';
 import type { DataFiles } from './open/open-directory.ts';
@@ -28,7 +28,10 @@ export class Shutdown {
     const { aof, log } = this.#files;
     try {
       if (wanted !== 'nosave') this.#saveSync(wanted === 'save' ? 'shutdown-save' : 'shutdown');
-      else if (aof.status === 'complete') aof.flush();
+      else {
+        deleteTemporaryAof(this.#files);
+        if (aof.status === 'complete') aof.flush();
+      }
       return true;
     } catch (error) {
       log(this.#describeFailure(error), 'warning');
@@ -83,7 +86,9 @@ export class Shutdown {
   }
 
   #describeFailure(error: unknown): string {
-    return `the last changes are not saved in ${this.#directory}: ${(error as Error).message}`;
+    const { status, isTemporary } = this.#files.aof;
+    const where = isTemporary && status === 'complete' ? 'the snapshot, only in the AOF in ' : '';
+    return `the last changes are not saved in ${where}${this.#directory}: ${(error as Error).message}`;
   }
 
   /**

@@ -48,6 +48,8 @@ export const OPCODE = {
 export const WRITER_MARK_AUX_FIELD = 'tidelock';
 /** The auxiliary field that identifies a data directory's snapshot (see persistence/snapshot/snapshot-stamp.ts). */
 export const STAMP_AUX_FIELD = 'tidelock-stamp';
+/** The auxiliary field that says how far the AOF had got when the snapshot began. */
+export const AOF_POSITION_AUX_FIELD = 'tidelock-aof';
 
 /** The type bytes of values. Each identifies a data type and its encoding. */
 export const RDB_TYPE = {

@@ -65,19 +65,17 @@ it.each([
   }
 });
 
-it('a snapshot with the writes that check --fix has dropped survives the next save', async () => {
+it('a snapshot with the writes that check --fix has dropped is loaded instead of the AOF', async () => {
   const dir = createDataDirectory({});
   const first = await Engine.open({ dir, appendonly: true });
   first.call('RPUSH', 'list', 'saved');
   await first.close();
-  const snapshot = readFileSync(join(dir, 'dump.rdb'));
   writeFileSync(join(dir, FIRST), DAMAGED);
   await checkPath(dir, { fixes: true });
   const log: string[] = [];
   const second = await Engine.open({ dir, onLog: (message) => void log.push(message) });
-  expect(second.call('RPUSH', 'list', 'next')).toBe(2);
+  expect(second.call('LRANGE', 'list', 0, -1)).toEqual(['saved']);
   await second.close();
-  expect(readFileSync(join(dir, 'dump.rdb.outdated'))).toEqual(snapshot);
   expect(log).toContainEqual(expect.stringContaining('tidelock restore'));
 });
 

@@ -31,7 +31,9 @@ describe('close() when the final snapshot fails', () => {
     engine.call('SET', 'order', 42);
     blockSnapshotFile();
     for (let attempt = 0; attempt < 2; attempt++)
-      await expect(engine.close()).rejects.toThrow(`the last changes are not saved in ${dir}: EISDIR`);
+      await expect(engine.close()).rejects.toThrow(
+        `the last changes are not saved in the snapshot, only in the AOF in ${dir}: EISDIR`,
+      );
     expect(engine.call('GET', 'order')).toBe('42');
     expect(() => engine.call('SET', 'order', 43)).toThrow('The engine is closed');
     const copy = join(dir, 'copy.rdb');
@@ -118,6 +120,8 @@ it.each([
     (failure: { readonly code: number; readonly stderr: string }) => failure,
   );
   expect(error?.code).toBe(1);
-  expect(error?.stderr).toContain(`tidelock: the last changes are not saved in ${dir}: EISDIR`);
+  expect(error?.stderr).toContain(
+    `tidelock: the last changes are not saved in the snapshot, only in the AOF in ${dir}: EISDIR`,
+  );
   expect(error?.stderr.includes('rejected')).toBe(how.includes('close that failed'));
 });

@@ -1,12 +1,16 @@
 /** Tests an engine with a data directory: what survives a restart, and who may open the directory. */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { Worker } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { DirectoryInUse } from '../../../src/embedded/persistence/disk/directory-in-use.ts';
 import { RdbFileError } from '../../../src/embedded/rdb/file/rdb-file-error.ts';
+import { buildCommandLine } from '../../support/cli/command-line.ts';
 import { programArguments, runProgram } from '../../support/program.ts';
 import { createTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
@@ -156,33 +160,51 @@ describe('an engine with a data directory', () => {
     await second.close();
   });
 
-  it('can be reopened with the last snapshot after its process was killed', async () => {
+  it('keeps the writes of a worker thread that is terminated', async () => {
+    const index = new URL('index.js', pathToFileURL((await buildCommandLine()).path));
     const program = `
+      const { parentPort, workerData: dir } = require('node:worker_threads');
+      import(${JSON.stringify(index)}).then(async ({ Engine }) => {
+        parentPort.postMessage((await Engine.open({ dir })).call('SET', 'a', 1));
+        setInterval(() => {}, 1000);
+      });`;
+    const worker = new Worker(program, { eval: true, workerData: dir, execArgv: [] });
+    await once(worker, 'message');
+    await worker.terminate();
+    await using engine = await Engine.open({ dir });
+    expect(engine.call('GET', 'a')).toBe('1');
+  });
+
+  it.each(['SIGKILL', 'SIGINT', 'SIGTERM'] as const)(
+    'keeps every write of a process that gets %s',
+    async (signal) => {
+      const program = `
       import { Engine } from 'tidelock';
       const engine = await Engine.open({ dir: process.argv[1] });
       engine.call('SET', 'saved', '1');
       engine.call('SAVE');
-      engine.call('SET', 'lost', '1');
+      engine.call('SET', 'unsaved', '1');
       console.log('ready');
       setInterval(() => {}, 1000);`;
-    const data = join(dir, 'data');
-    const child = spawn(process.execPath, [...(await programArguments(program)), data]);
-    let errors = '';
-    child.stderr.on('data', (chunk) => void (errors += chunk));
-    await new Promise<void>((resolve, reject) => {
-      child.stdout.once('data', () => resolve());
-      child.once('exit', () => reject(new Error(errors)));
-    });
-    await expect(Engine.open({ dir: data })).rejects.toThrow(DirectoryInUse);
-    await expect(Engine.open({ dir: data })).rejects.toThrow('engine or server: stop it');
-    await new Promise((resolve) => {
-      child.once('exit', resolve);
-      child.kill('SIGKILL');
-    });
-    const engine = await Engine.open({ dir: data });
-    expect(engine.call('KEYS', '*')).toEqual(['saved']);
-    await engine.close();
-  });
+      const data = join(dir, 'data');
+      const child = spawn(process.execPath, [...(await programArguments(program)), data]);
+      let errors = '';
+      child.stderr.on('data', (chunk) => void (errors += chunk));
+      await new Promise<void>((resolve, reject) => {
+        child.stdout.once('data', () => resolve());
+        child.once('exit', () => reject(new Error(errors)));
+      });
+      await expect(Engine.open({ dir: data })).rejects.toThrow(DirectoryInUse);
+      await expect(Engine.open({ dir: data })).rejects.toThrow('engine or server: stop it');
+      await new Promise((resolve) => {
+        child.once('exit', resolve);
+        child.kill(signal);
+      });
+      const engine = await Engine.open({ dir: data });
+      expect(engine.call('MGET', 'saved', 'unsaved')).toEqual(['1', '1']);
+      await engine.close();
+    },
+  );
 });
 
 describe('Engine.load', () => {

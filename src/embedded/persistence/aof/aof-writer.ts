@@ -231,11 +231,16 @@ export class AofWriter {
 
   /** Writes the batch while its command is still running. A failure is kept for that command's reply. */
   #commitMidCommand(): void {
-    const refusal = this.commit();
-    if (refusal === undefined) return;
+    if (this.commit() !== undefined) this.refusePendingReplies();
+  }
+
+  /** After a failure in the middle of a command, keeps its write from being acknowledged. */
+  refusePendingReplies(): void {
+    const refusal = this.writeError;
     const { logSync } = this.#core;
     logSync.beforeReplies = () => {
       logSync.beforeReplies = undefined;
+      this.#disconnectClientsWithReplies();
       return refusal;
     };
   }
@@ -273,14 +278,16 @@ export class AofWriter {
     this.#batch.clear();
   }
 
-  /**
-   * Handles a failure to write or sync a batch. Clients with buffered replies are disconnected, because those replies
-   * would confirm writes that weren't persisted.
-   */
+  /** Handles a failure to write or sync a batch. */
   #rejectBatch(error: Error, isLost: boolean): ErrorReply {
     const refusal = this.#fail(error, isLost);
-    for (const session of [...this.#core.clients.sessions.values()]) session.peer.discardRepliesAndClose?.();
+    this.#disconnectClientsWithReplies();
     return refusal;
+  }
+
+  /** Buffered replies would confirm writes that weren't persisted. */
+  #disconnectClientsWithReplies(): void {
+    for (const session of [...this.#core.clients.sessions.values()]) session.peer.discardRepliesAndClose?.();
   }
 
   #fail(error: Error, isLost: boolean): ErrorReply {

@@ -15,7 +15,7 @@ import type { AofStatus } from '../job/state-machine.ts';
 import type { DatasetWriter, DatasetWriterOptions } from '../snapshot/dataset-writer.ts';
 import { RdbEncoder } from '../snapshot/rdb-encoder.ts';
 import type { SnapshotFile } from '../snapshot/snapshot-file.ts';
-import { formatRecord } from '../snapshot/snapshot-stamp.ts';
+import { type AofPosition, createRandomId, formatRecord } from '../snapshot/snapshot-stamp.ts';
 import { AofDirectory } from './aof-directory.ts';
 import { AofWriter } from './aof-writer.ts';
 import { CommandEncoder } from './base/command-encoder.ts';
@@ -48,6 +48,9 @@ export interface AppendOnlyFileOptions {
   readonly onWriteErrorChange: (isLost: boolean) => void;
 }
 
+/** The contents of a base file. */
+export type BaseSource = Pick<DatasetWriter, 'next' | 'end'>;
+
 export class AppendOnlyFile {
   readonly directory: AofDirectory;
   readonly writer: AofWriter;
@@ -55,6 +58,13 @@ export class AppendOnlyFile {
   readonly #options: AppendOnlyFileOptions;
   readonly #replacer: FileReplacer;
   #status: AofStatus = 'off';
+  #id = createRandomId();
+  /** The sequence number of the incremental file that receives the writes. */
+  #sequence = 0;
+  /** Whether the AOF is only kept until the engine closes, although `appendonly` is `no` (see temporary-aof.ts). */
+  isTemporary = false;
+  /** Whether the AOF was left by an earlier process. */
+  isAdopted = false;
   /** The last manifest that is known to survive a power loss. */
   #manifest: Manifest | undefined;
   /** Whether the next start may find a manifest. That is so from the moment at which the first one's rename begins. */
@@ -92,6 +102,11 @@ export class AppendOnlyFile {
     return this.#status;
   }
 
+  /** The value of `appendonly`. */
+  get isEnabled(): boolean {
+    return this.#status !== 'off' && !this.isTemporary;
+  }
+
   /** Whether the next start may load this AOF instead of the snapshot. */
   get mayBeOnDisk(): boolean {
     return this.#mayBeOnDisk;
@@ -100,6 +115,19 @@ export class AppendOnlyFile {
   /** The files that the manifest lists, or undefined if there is none yet. */
   get files(): AofFiles | undefined {
     return this.#manifest && this.directory.filesOf(this.#manifest);
+  }
+
+  /** The point up to which the AOF must be loaded in order to get the data that is in memory now. */
+  get position(): AofPosition {
+    const aofId = this.#id;
+    const lastListed = this.#manifest?.incrementalFiles.at(-1)?.sequence;
+    if (lastListed === undefined) return { aofId, sequence: 0, offset: 0 };
+    // Only the next base file will contain that data.
+    if (this.#status === 'broken') return { aofId, sequence: lastListed, offset: Number.MAX_SAFE_INTEGER };
+    // FLUSHALL saves before its own effect has been appended.
+    const unappendedBytes = Math.sign(this.#core.effects.pendingCount);
+    const offset = this.writer.size + this.writer.pendingBytes + unappendedBytes;
+    return { aofId, sequence: this.#sequence, offset };
   }
 
   /** The total size of all AOF files. */
@@ -124,7 +152,8 @@ export class AppendOnlyFile {
   /** Takes over the manifest that was loaded at startup. Follow it with `resume` or `turnOff`. */
   adopt(manifest: Manifest): void {
     this.#manifest = manifest;
-    this.#mayBeOnDisk = true;
+    this.#id = manifest.id ?? this.#id;
+    this.#mayBeOnDisk = this.isAdopted = true;
   }
 
   /**
@@ -143,6 +172,7 @@ export class AppendOnlyFile {
     const part = isAppendable ? last : this.directory.nextPart(manifest, 'incr.aof');
     const file = yield* yieldOperation(disk.openForAppend(this.directory.pathOf(part.name), sizeOf(part)));
     this.writer.startFile(file, sizeOf(part));
+    this.#sequence = part.sequence;
     yield* yieldOperation(file.sync());
     yield* yieldOperation(disk.syncDirectory(this.directory.path));
     if (!isAppendable)
@@ -178,6 +208,8 @@ export class AppendOnlyFile {
       log(`The AOF is off, but its directory could not be synced: ${(error as Error).message}`, 'warning');
     }
     this.#manifest = undefined;
+    this.#id = createRandomId();
+    this.isTemporary = this.isAdopted = false;
     this.abandon();
     try {
       if (this.#readManifestKind() === 'placeholder')
@@ -208,9 +240,9 @@ export class AppendOnlyFile {
    */
   *recordSnapshot(signal?: AbortSignal): DiskProcedure<void> {
     const manifest = this.#manifest;
-    const { snapshot, log } = this.#options;
+    const { log } = this.#options;
     if (this.#status !== 'complete' || manifest === undefined) return;
-    if (String(manifest.superseded) === String(formatRecord(snapshot.record))) return;
+    if (formatManifest(manifest) === formatManifest(this.#withComments(manifest))) return;
     try {
       yield* this.#saveManifest(manifest, { signal });
     } catch (error) {
@@ -223,12 +255,12 @@ export class AppendOnlyFile {
    * Replaces the AOF synchronously, for when its files no longer lead to the data in memory.
    * @throws Error if the disk fails. The old files then stay, and writes are rejected until a rewrite has succeeded
    */
-  replaceBase(): void {
+  replaceBase(openCopy?: () => BaseSource): void {
     // Replies may be waiting for the pending writes.
     this.writer.commit();
     if (this.#status === 'complete') this.#status = 'broken';
     try {
-      runProcedureSync(this.writeBase());
+      runProcedureSync(this.writeBase(undefined, openCopy));
     } catch (error) {
       this.writer.failUntilRewritten(error as Error);
       throw error;
@@ -239,17 +271,19 @@ export class AppendOnlyFile {
    * Rewrites the AOF. It writes a snapshot of the data as the new base file, and sends all writes after that snapshot
    * to a new incremental file. Once the base is on disk, it replaces the manifest with one that lists these two files.
    * Without a `signal`, the procedure must be run synchronously.
+   * @param openCopy supplies the base file in RDB format, in place of the data in memory
    */
-  *writeBase(signal?: AbortSignal): DiskProcedure<void> {
+  *writeBase(signal?: AbortSignal, openCopy?: () => BaseSource): DiskProcedure<void> {
     const core = this.#core;
     const old = this.#manifest;
-    const hasPreamble = core.config['aof-use-rdb-preamble'];
+    const hasPreamble = openCopy !== undefined || core.config['aof-use-rdb-preamble'];
     const increment = this.directory.nextPart(old, 'incr.aof', this.#abortedSequence);
     const base = this.directory.nextPart(old, hasPreamble ? 'base.rdb' : 'base.aof', this.#abortedSequence);
     signal?.addEventListener('abort', () => (this.#abortedSequence = base.sequence));
     yield* this.#startIncrementalFile(increment, signal);
     const encoder = hasPreamble ? new RdbEncoder(core, { isAofBase: true }) : new CommandEncoder(core);
-    const chunks = this.#options.startWriter({ encoder, signal, isSynchronous: signal === undefined });
+    const chunks =
+      openCopy?.() ?? this.#options.startWriter({ encoder, signal, isSynchronous: signal === undefined });
     let bytes: number;
     try {
       bytes = yield* this.#replacer.replace(this.directory.pathOf(base.name), chunks, { signal });
@@ -295,6 +329,7 @@ export class AppendOnlyFile {
       replication.ifCreated?.applyReceivedWrites();
       signal?.throwIfAborted();
       this.#switchToFile(file, continued !== undefined);
+      this.#sequence = part.sequence;
     } catch (error) {
       file.close();
       throw error;
@@ -402,8 +437,13 @@ export class AppendOnlyFile {
     return isUnfinishedManifest(found.start.toString('latin1')) ? 'placeholder' : 'real';
   }
 
+  #withComments(parts: Manifest): Manifest {
+    const superseded = formatRecord(this.#options.snapshot.record);
+    return { ...parts, superseded, id: this.#id, isTemporary: this.isTemporary };
+  }
+
   *#saveManifest(parts: Manifest, options: ReplaceOptions = {}): DiskProcedure<void> {
-    const manifest = { ...parts, superseded: formatRecord(this.#options.snapshot.record) };
+    const manifest = this.#withComments(parts);
     const beforeRename = (): void => void (this.#mayBeOnDisk = true);
     yield* this.#writeManifest(formatManifest(manifest), { ...options, beforeRename });
     this.#manifest = manifest;

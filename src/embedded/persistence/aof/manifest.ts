@@ -21,7 +21,13 @@ export interface Manifest {
   readonly history: readonly AofPart[];
   /** The snapshots that this AOF supersedes (see snapshot-stamp.ts). Redis and tidelock 0.4.0 don't record any. */
   readonly superseded?: readonly string[] | undefined;
+  /** The ID by which snapshots give their position in this AOF. It stays the same across restarts and rewrites. */
+  readonly id?: string | undefined;
+  /** Whether the AOF is only kept until its engine closes (see temporary-aof.ts). */
+  readonly isTemporary?: boolean | undefined;
 }
+
+const ID_LINE_PATTERN = /^# tidelock: (temporary )?AOF (\w+)$/m;
 
 /** Precedes each entry of `Manifest.superseded`. The line is a comment to redis-server, which drops it when it rewrites the AOF. */
 const SUPERSEDED_PREFIX = '# tidelock: supersedes snapshot ';
@@ -38,11 +44,13 @@ export function isUnfinishedManifest(text: string): boolean {
   return text.trim() === UNFINISHED_MARKER;
 }
 
-export function formatManifest({ base, incrementalFiles, history, superseded = [] }: Manifest): string {
+export function formatManifest(manifest: Manifest): string {
+  const { base, incrementalFiles, history, superseded = [], id, isTemporary } = manifest;
   const line = (type: string) => (part: AofPart) =>
     `file ${quoteFileName(part.name)} seq ${part.sequence} type ${type}${part.sealedBytes === undefined ? '' : ` sealed ${part.sealedBytes}`}\n`;
   const bases = base === undefined ? [] : [base];
   const lines = [...bases.map(line('b')), ...history.map(line('h')), ...incrementalFiles.map(line('i'))];
+  if (id !== undefined) lines.push(`# tidelock: ${isTemporary ? 'temporary ' : ''}AOF ${id}\n`);
   return [...lines, ...superseded.map((entry) => `${SUPERSEDED_PREFIX}${entry}\n`)].join('');
 }
 
@@ -89,7 +97,9 @@ export function parseManifest(text: string): Manifest | string {
     else return 'it lists two base files';
   }
   if (base === undefined && incrementalFiles.length === 0) return 'it lists no files';
-  return { base, incrementalFiles, history, ...(superseded.length > 0 && { superseded }) };
+  const [, temporary, id] = ID_LINE_PATTERN.exec(text) ?? [];
+  const identity = id !== undefined && { id, isTemporary: temporary !== undefined };
+  return { base, incrementalFiles, history, ...(superseded.length > 0 && { superseded }), ...identity };
 }
 
 function parseLine(line: string): (AofPart & { readonly type: string }) | undefined {

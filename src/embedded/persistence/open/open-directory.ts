@@ -4,11 +4,13 @@
  * which wasn't loaded.
  */
 import { basename, dirname } from 'node:path';
+import type { Effect } from '../../core/command/effect.ts';
 import type { Core } from '../../core/core.ts';
 import type { LogLevel } from '../../core/parameter/log.ts';
 import type { AppendOnlyFile } from '../aof/append-only-file.ts';
-import { type AofReport, describeTruncation, loadAof } from '../aof/load-aof.ts';
+import { type AofReport, beginsWithRdb, describeTruncation, loadAof } from '../aof/load-aof.ts';
 import { type Manifest, partsOf } from '../aof/manifest.ts';
+import type { TemporaryAof } from '../aof/temporary-aof.ts';
 import type { Disk } from '../disk/disk.ts';
 import { type DiskProcedure, runProcedureAsync, yieldOperation } from '../disk/disk-operation.ts';
 import { settleInterruptedSwaps } from '../disk/file-swap.ts';
@@ -26,6 +28,7 @@ import { chooseFile, type FileChoice, type FoundAof, isWrittenByTidelock } from 
 export interface DataFiles {
   readonly snapshot: SnapshotFile;
   readonly aof: AppendOnlyFile;
+  readonly temporaryAof: TemporaryAof;
   readonly disk: Disk;
   readonly lock: DirectoryLock | undefined;
   readonly log: (message: string, level?: LogLevel) => void;
@@ -38,7 +41,9 @@ export interface LoadedDirectory {
   /** Undefined if the directory has no data. */
   readonly report: LoadReport | undefined;
   /** The same as `report` if the data came from the AOF. */
-  readonly aofReport: AofReport | undefined;
+  readonly aofReport?: AofReport | undefined;
+  /** Set if the snapshot could be loaded as an AOF's base file, after which these deletions give the same data. */
+  readonly deletions?: readonly Effect[] | undefined;
 }
 
 /** @throws RdbFileError or AofFileError, leaving the files unchanged */
@@ -51,12 +56,13 @@ export async function loadDirectory(
   const { directory } = files.aof;
   await settleInterruptedSwaps({ disk, directory: directory.dataDirectory, warn });
   for (const path of [snapshot.path, directory.manifestPath]) await lock?.prepareToRead(path);
-  const choice = await chooseFile(disk, {
+  const criteria = {
     directory,
     snapshotPath: snapshot.path,
     appendonly: options.appendonly,
-  });
-  const { load } = choice;
+    isStartup: true,
+  };
+  let choice = await chooseFile(disk, criteria);
 
   const progressLogger = new LoadProgressLogger(core.world, log);
   const onProgress: ReadOptions['onProgress'] = (progress) => {
@@ -65,20 +71,26 @@ export async function loadDirectory(
   };
   const reading = { ...options, onProgress };
   // Drop anything that `onLoading` has restored. An AOF without an RDB preamble would be replayed on top of it.
-  if (load !== 'nothing' && core.stats.unsavedChanges > 0) new DatasetLoader(core).finish();
+  if (choice.load !== 'nothing' && core.stats.unsavedChanges > 0) new DatasetLoader(core).finish();
   const aofReport =
-    load === 'aof'
+    choice.load === 'aof'
       ? await runProcedureAsync(loadAof(core, directory.filesOf(choice.aof?.manifest), reading))
       : undefined;
-  const report = load === 'snapshot' ? await loadOwnSnapshot(core, snapshot.path, reading) : aofReport;
-  progressLogger.logFinished(load === 'aof' ? 'append only file' : 'disk');
+  // Without its incomplete last write, the AOF may be the older file.
+  if (aofReport?.truncation !== undefined)
+    choice = await chooseFile(disk, { ...criteria, loadedBytes: aofReport.loadedBytes });
+  const loaded: LoadedDirectory =
+    choice.load === 'snapshot'
+      ? { choice, ...(await loadOwnSnapshot(core, snapshot.path, reading)) }
+      : { choice, report: aofReport, aofReport };
+  progressLogger.logFinished(choice.load === 'aof' ? 'append only file' : 'disk');
 
   if (aofReport?.truncation !== undefined) log(describeTruncation(aofReport.truncation), 'warning');
-  for (const loss of describeDroppedData(report ?? {})) log(loss, 'warning');
-  return { choice, report, aofReport };
+  for (const loss of describeDroppedData(loaded.report ?? {})) log(loss, 'warning');
+  return loaded;
 }
 
-/** Turns the AOF on or off, according to the `appendonly` setting. @throws Error if the disk fails */
+/** Turns the AOF on or off, according to `appendonly` and `aof.isTemporary`. @throws Error if the disk fails */
 export function* prepareFiles(core: Core, files: DataFiles, loaded: LoadedDirectory): DiskProcedure<void> {
   const { snapshot, aof, lock } = files;
   const { aofReport, choice } = loaded;
@@ -89,10 +101,11 @@ export function* prepareFiles(core: Core, files: DataFiles, loaded: LoadedDirect
   if (unloaded === 'aof') yield* keepAof(files, choice.aof, snapshot.path);
   if (manifest !== undefined) yield* keepUnlistedParts(files, manifest);
 
-  if (core.config.appendonly && aofReport !== undefined && manifest !== undefined) {
+  const isOn = core.config.appendonly || aof.isTemporary;
+  if (isOn && aofReport !== undefined && manifest !== undefined) {
     aof.adopt(manifest);
     yield* aof.resume(aofReport, { isTakeover: lock?.isTakeover });
-  } else if (core.config.appendonly) {
+  } else if (isOn) {
     aof.turnOn();
     yield* aof.writeBase(new AbortController().signal);
   } else if (aofReport !== undefined) yield* convertToSnapshot(files, choice.aof as FoundAof, aofReport);
@@ -103,7 +116,8 @@ function* convertToSnapshot(files: DataFiles, found: FoundAof, report: AofReport
   const { snapshot, aof, disk } = files;
   const isDisposable = describeDroppedData(report).length === 0 && isWrittenByTidelock(found, disk);
   if (found.paths.includes(snapshot.path)) snapshot.acceptFile();
-  else if (snapshot.stamp.id !== NO_SNAPSHOT) yield* keepSupersededSnapshot(files);
+  else if (snapshot.stamp.id !== NO_SNAPSHOT && !found.manifest?.isTemporary)
+    yield* keepSupersededSnapshot(files);
   yield* snapshot.write(new AbortController().signal);
   if (found.manifest === undefined || !isDisposable) return yield* keepAof(files, found);
   aof.adopt(found.manifest);
@@ -165,11 +179,13 @@ function* keepUnloaded(
 }
 
 /** Loads the engine's own snapshot file, and resumes replication from the offset that it records. */
-async function loadOwnSnapshot(core: Core, path: string, options: ReadOptions): Promise<LoadReport> {
+async function loadOwnSnapshot(core: Core, path: string, options: ReadOptions) {
   // A replica keeps expired keys, because only its master decides what has expired.
   const loader = new DatasetLoader(core, { keepsExpired: core.config.replicaof !== '' });
-  await readRdbFile(path, loader, options);
+  const { trailingBytes } = await readRdbFile(path, loader, options);
   const report = loader.finish();
   loader.resumeReplication();
-  return report;
+  const isPlain = trailingBytes.length === 0 && options.checksum !== false && beginsWithRdb(path);
+  const isValidBase = isPlain && describeDroppedData(report).length === 0;
+  return { report, deletions: isValidBase ? loader.deletions : undefined };
 }

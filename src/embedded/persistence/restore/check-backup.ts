@@ -4,7 +4,14 @@ import type { Core } from '../../core/core.ts';
 import { isGzip } from '../../rdb/file/non-rdb-file.ts';
 import { AofDirectory, findLaterPart } from '../aof/aof-directory.ts';
 import { AofFileError } from '../aof/file/aof-file-error.ts';
-import { type AofFiles, describeTruncation, hasCommandsAt, loadAof, readPreamble } from '../aof/load-aof.ts';
+import {
+  type AofFiles,
+  type AofReport,
+  describeTruncation,
+  hasCommandsAt,
+  loadAof,
+  readPreamble,
+} from '../aof/load-aof.ts';
 import { realDisk } from '../disk/disk.ts';
 import { runProcedureAsync } from '../disk/disk-operation.ts';
 import { assertNoSwapInProgress } from '../disk/file-swap.ts';
@@ -27,6 +34,8 @@ export interface CheckedBackup {
   readonly base: BackupFile | undefined;
   readonly incrementalFiles: readonly BackupFile[];
   readonly report: LoadReport;
+  /** Whether the backup's engine had `appendonly` on. */
+  readonly hadAof?: boolean;
 }
 
 export interface CheckOptions extends ReadOptions {
@@ -46,15 +55,25 @@ export async function checkBackup(core: Core, path: string, options: CheckOption
   const directory =
     pathExists(found.manifestPath) && !pathExists(configured.manifestPath) ? found : configured;
   const snapshotPath = join(path, options.snapshotName);
-  const { load, aof, unloaded } = await chooseFile(realDisk, { directory, snapshotPath });
+  const choose = (loadedBytes?: AofReport['loadedBytes']) =>
+    chooseFile(realDisk, { directory, snapshotPath, loadedBytes });
+  const { load, aof, unloaded } = await choose();
   if (load === 'nothing') throw new Error(`${path} contains neither ${options.snapshotName} nor an AOF`);
   if (aof === undefined) return checkFile(core, snapshotPath, options);
-  if (unloaded === 'snapshot')
-    options.warn(
-      `Restoring the AOF in ${path}. The snapshot beside it may contain other data: to restore that, pass ${snapshotPath}`,
-    );
-  const hasBase = aof.manifest === undefined || aof.manifest.base !== undefined;
-  return checkAof(core, { ...directory.filesOf(aof.manifest), hasBase }, options);
+  const hadAof = aof.manifest?.isTemporary !== true;
+  if (load === 'aof') {
+    if (unloaded === 'snapshot')
+      options.warn(
+        `Restoring the AOF in ${path}. The snapshot beside it may contain other data: to restore that, pass ${snapshotPath}`,
+      );
+    const hasBase = aof.manifest === undefined || aof.manifest.base !== undefined;
+    const checked = await checkAof(core, { ...directory.filesOf(aof.manifest), hasBase }, options);
+    // Without an incomplete last write, the AOF may be the older file.
+    const loadedBytes = new Map(checked.incrementalFiles.map((file) => [file.path, Number(file.size)]));
+    if ((await choose(loadedBytes)).load === 'aof') return { ...checked, hadAof };
+  }
+  options.warn(`Restoring ${snapshotPath}, because it is newer than the AOF beside it`);
+  return { ...(await checkFile(core, snapshotPath, options)), hadAof };
 }
 
 async function checkFile(core: Core, path: string, options: CheckOptions): Promise<CheckedBackup> {
@@ -79,7 +98,10 @@ async function checkFile(core: Core, path: string, options: CheckOptions): Promi
     size = hasCommandsAt(path, 0) ? 0 : await runProcedureAsync(readPreamble(path, loader, options));
     if (hasCommandsAt(path, size)) {
       const repairCommand = `tidelock check --fix ${path}`;
-      return checkAof(core, { paths: [path], repairCommand, hasBase: true }, options);
+      return {
+        ...(await checkAof(core, { paths: [path], repairCommand, hasBase: true }, options)),
+        hadAof: true,
+      };
     }
   }
   return {

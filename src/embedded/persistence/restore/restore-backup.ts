@@ -1,6 +1,6 @@
 /**
- * Restores a backup into a data directory. It copies the backup's bytes, so nothing is lost in a conversion, and never
- * reads the current data, so that may be damaged.
+ * Restores a backup into a data directory. Unless the backup is a temporary AOF, it copies its bytes, so nothing is lost
+ * in a conversion. It never reads the current data, so that may be damaged.
  */
 
 import { createReadStream, lstatSync } from 'node:fs';
@@ -18,6 +18,7 @@ import type { LoadReport } from '../load/dataset-loader.ts';
 import { describeDroppedData } from '../load/dropped-data.ts';
 import { gunzipped, type ReadOptions } from '../load/rdb-input.ts';
 import { openDataDirectory } from '../lock/data-directory.ts';
+import { DatasetWriter } from '../snapshot/dataset-writer.ts';
 import { formatRecord, NO_SNAPSHOT, recordedName, stampOf, startSeries } from '../snapshot/snapshot-stamp.ts';
 import { type BackupFile, type CheckedBackup, checkBackup } from './check-backup.ts';
 
@@ -73,15 +74,17 @@ export async function restoreBackup(
     });
     for (const loss of describeDroppedData(backup.report)) warn(loss);
     // Without `appendonly`, the AOF is on only if the directory has one. Even a damaged one shows that it was on.
-    const hadAof = await current.aof.readFilePaths().then(
-      (paths) => paths.length > 0,
+    const hadAof = await current.aof.readManifest().then(
+      (manifest) => (manifest === undefined ? current.aof.hasLegacyFile : !manifest.isTemporary),
       () => true,
     );
     const previousDir = await swapFiles(target, currentPaths, async (staging) => {
       const staged = layoutIn(staging);
       if (backup.kind === 'snapshot')
         await copyFile(lock.disk, backup.base as BackupFile, staged.snapshotPath);
-      if (backup.kind === 'aof' || hadAof) await writeAof(lock.disk, backup, staged);
+      if (backup.hadAof || hadAof) await writeAof(lock.disk, backup, staged);
+      // A directory with default settings contains only a snapshot between two runs.
+      else if (backup.kind === 'aof') await writeFile(lock.disk, staged.snapshotPath, encodeSnapshot(core));
     });
     return { ...backup.report, previousDir };
   } finally {
@@ -135,6 +138,11 @@ async function copyFile(disk: Disk, source: BackupFile, path: string): Promise<v
     throw new Error(
       `${basename(source.path)} changed after it was checked: restore a copy that nothing writes to`,
     );
+}
+
+function* encodeSnapshot(core: Core): Generator<Buffer> {
+  const writer = new DatasetWriter(core, { isSynchronous: true });
+  for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) yield chunk;
 }
 
 async function* readData({ path, size }: BackupFile): AsyncGenerator<Buffer> {

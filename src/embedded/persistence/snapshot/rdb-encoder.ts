@@ -4,7 +4,7 @@ import type { Core } from '../../core/core.ts';
 import type { WalkedKey } from '../../keyspace/key-walk.ts';
 import { decodeIdleAndFrequency, type IdleAndFrequency } from '../../keyspace/usage/idle-and-frequency.ts';
 import { Crc64 } from '../../rdb/crc64.ts';
-import { MAGIC_LENGTH, OPCODE, STAMP_AUX_FIELD, WRITER_MARK_AUX_FIELD } from '../../rdb/rdb-format.ts';
+import { MAGIC_LENGTH, OPCODE, WRITER_MARK_AUX_FIELD } from '../../rdb/rdb-format.ts';
 import type { RdbDialect } from '../../rdb/rdb-version.ts';
 import { RdbWriter } from '../../rdb/rdb-writer.ts';
 import { dialectOf } from '../value/rdb-version.ts';
@@ -35,8 +35,8 @@ export interface RdbEncoderOptions {
   readonly contents?: 'functions' | 'nothing' | undefined;
   /** The RDB version to write. By default, it is that of the server that the engine emulates. */
   readonly dialect?: RdbDialect | undefined;
-  /** The stamp of a data directory's own snapshot. */
-  readonly stamp?: string;
+  /** The auxiliary fields that stamp a data directory's own snapshot. */
+  readonly stamp?: Readonly<Record<string, string>>;
 }
 
 export class RdbEncoder implements DatasetEncoder {
@@ -45,7 +45,7 @@ export class RdbEncoder implements DatasetEncoder {
   readonly #isAofBase: boolean;
   readonly #dialect: RdbDialect;
   readonly #contents: RdbEncoderOptions['contents'];
-  readonly #stamp: string | undefined;
+  readonly #stamp: RdbEncoderOptions['stamp'];
   readonly #writesAccessData: boolean;
   readonly #valueWriter: ValueWriter;
   /** The database that is currently selected in the output. */
@@ -96,7 +96,7 @@ export class RdbEncoder implements DatasetEncoder {
     aux('ctime', Math.floor(core.world.nowMs() / 1000));
     aux('used-mem', process.memoryUsage.rss());
     aux(WRITER_MARK_AUX_FIELD, 1);
-    if (this.#stamp !== undefined) aux(STAMP_AUX_FIELD, this.#stamp);
+    for (const [name, value] of Object.entries(this.#stamp ?? {})) aux(name, value);
     const position = this.#isAofBase ? undefined : core.replication.ifCreated?.streamPosition;
     if (position !== undefined) {
       aux('repl-stream-db', position.db);

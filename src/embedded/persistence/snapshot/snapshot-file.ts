@@ -9,8 +9,9 @@ import { setAside } from '../disk/set-aside.ts';
 import type { DatasetWriter, DatasetWriterOptions } from './dataset-writer.ts';
 import { RdbEncoder } from './rdb-encoder.ts';
 import {
+  type AofPosition,
   addSize,
-  formatStamp,
+  formatStampFields,
   NO_SNAPSHOT,
   nextStamp,
   recordedName,
@@ -26,6 +27,7 @@ export interface SnapshotFileOptions {
   readonly warn: (message: string) => void;
   /** Returns the shell command that restores a file. */
   readonly formatRestoreCommand: (backup: string) => string;
+  readonly getAofPosition: () => AofPosition;
   /** Starts a walk over the dataset. */
   readonly startWriter: (options: DatasetWriterOptions) => DatasetWriter;
 }
@@ -102,7 +104,7 @@ export class SnapshotFile {
     core.replication.ifCreated?.applyReceivedWrites();
     const changeCount = core.stats.unsavedChanges;
     const stamp = nextStamp(this.stamp);
-    const encoder = new RdbEncoder(core, { stamp: formatStamp(stamp) });
+    const encoder = new RdbEncoder(core, { stamp: formatStampFields(stamp, this.#options.getAofPosition()) });
     const writer = this.#options.startWriter({ encoder, signal, isSynchronous: signal === undefined });
     const { path } = this;
     const beforeRename = (): void => this.#keepForeignFile(path);

@@ -1,13 +1,14 @@
 /**
  * A stamp identifies a data directory's snapshot by its contents. The snapshot carries it in an auxiliary field, and
  * the AOF's manifest lists the stamps of the snapshots that it supersedes, one for each `dbfilename`. So a snapshot that
- * somebody has put there is recognised, without trusting any file's time. redis-server ignores the stamps in both places.
+ * somebody has put there is recognised, without trusting any file's time. The snapshot also carries its position
+ * in the AOF, which shows which of the two is newer. redis-server ignores all of this.
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { basename } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
-import { STAMP_AUX_FIELD } from '../../rdb/rdb-format.ts';
+import { AOF_POSITION_AUX_FIELD, STAMP_AUX_FIELD } from '../../rdb/rdb-format.ts';
 import type { FileStart } from '../disk/disk.ts';
 
 export interface SnapshotStamp {
@@ -16,6 +17,14 @@ export interface SnapshotStamp {
   readonly count: number;
   /** Identifies one file, or is `NO_SNAPSHOT`. */
   readonly id: string;
+}
+
+/** A point in an AOF: a byte offset in the incremental file with this sequence number. */
+export interface AofPosition {
+  readonly aofId: string;
+  /** 0 if the AOF didn't exist yet. */
+  readonly sequence: number;
+  readonly offset: number;
 }
 
 export const NO_SNAPSHOT = 'none';
@@ -30,11 +39,26 @@ export function nextStamp({ series, count }: SnapshotStamp): SnapshotStamp {
 }
 
 /** Doesn't use the engine's `World`, because two runs with the same seed must not share IDs. */
-function createRandomId(): string {
+export function createRandomId(): string {
   return randomBytes(8).toString('hex');
 }
 
-export function formatStamp({ series, count, id }: SnapshotStamp): string {
+/** Returns the auxiliary fields of a snapshot. */
+export function formatStampFields(stamp: SnapshotStamp, { aofId, sequence, offset }: AofPosition) {
+  return {
+    [STAMP_AUX_FIELD]: formatStamp(stamp),
+    [AOF_POSITION_AUX_FIELD]: `${aofId} ${sequence} ${offset}`,
+  };
+}
+
+/** Returns undefined for a snapshot from Redis, or from tidelock 0.18 or earlier. */
+export function aofPositionOf({ start }: FileStart): AofPosition | undefined {
+  const text = readAuxFields(start).get(AOF_POSITION_AUX_FIELD) ?? '';
+  const [, aofId, sequence, offset] = /^(\w+) (\d+) (\d+)$/.exec(text) ?? [];
+  return aofId === undefined ? undefined : { aofId, sequence: Number(sequence), offset: Number(offset) };
+}
+
+function formatStamp({ series, count, id }: SnapshotStamp): string {
   return `${series} ${count} ${id}`;
 }
 
@@ -73,19 +97,10 @@ export function rollBack(record: SnapshotRecord): SnapshotRecord {
   return new Map([...record].map(([name, stamp]) => [name, { ...stamp, id: mark(stamp.id) }]));
 }
 
-/**
- * Whether the AOF's own engine has left this snapshot at `path`, although the record doesn't name it: a crash came before the
- * manifest's update, a repair has truncated the AOF, or the snapshot's size has changed since.
- */
-export function isOwnSnapshot(
-  record: SnapshotRecord,
-  path: string,
-  { series, count, id }: SnapshotStamp,
-): boolean {
-  const latest = [...record.values()].at(-1);
-  if (series === latest?.series && count > latest.count) return true;
+/** Whether two IDs belong to one snapshot, although it or its AOF may have been truncated since. */
+export function isSameSnapshot(id: string, other: string): boolean {
   const toRandomPart = (each: string) => each.replace(ROLLED_BACK_PREFIX, '').split('-')[0];
-  return toRandomPart(record.get(recordedName(path))?.id ?? NO_SNAPSHOT) === toRandomPart(id);
+  return toRandomPart(id) === toRandomPart(other);
 }
 
 /** Adds the file's size to the stamp inside it, so that a truncated copy doesn't pass for the original. */

@@ -2,9 +2,12 @@
  * Repeatedly kills a server under load with SIGKILL, and checks that every acknowledged write survives. In between, it
  * restores backups, and kills some of the restores too.
  */
+
+import { spawn } from 'node:child_process';
 import { cpSync, readdirSync, rmSync, watch } from 'node:fs';
 import { join } from 'node:path';
-import type { CommandLine } from '../../../support/cli/command-line.ts';
+import { pathToFileURL } from 'node:url';
+import { type CommandLine, captureOutput, type RunningProcess } from '../../../support/cli/command-line.ts';
 import { until } from '../../../support/until.ts';
 import { RawConnection } from '../../../support/wire/raw-connection.ts';
 
@@ -19,7 +22,8 @@ export interface CrashPlan {
   readonly tidelock: CommandLine;
   readonly dir: string;
   readonly kills: number;
-  readonly appendfsync: 'always' | 'everysec' | 'no';
+  /** `default` runs `Engine.open({ dir })` instead of `tidelock serve`. */
+  readonly appendfsync: 'always' | 'everysec' | 'no' | 'default';
   /** A uniform number in [0, 1). */
   readonly random: () => number;
 }
@@ -37,10 +41,7 @@ export async function runCrashLoop(plan: CrashPlan): Promise<number> {
   let backedUp: readonly WriteTally[] = [];
   for (let round = 0; round <= plan.kills; round++) {
     const restore = round % RESTORE_INTERVAL === 2 ? await runRestore(plan, backup) : 'none';
-    const server = plan.tidelock.start([
-      ...['serve', '--port', '0', '--dir', plan.dir, '--appendonly', 'yes', '--save', ''],
-      ...['--appendfsync', plan.appendfsync],
-    ]);
+    const server = startServer(plan);
     const [, port] = await server.waitForOutput(/Ready to accept connections on \S+:(\d+)\n/);
     const candidates = { none: [accounts], done: [backedUp], killed: [accounts, backedUp] }[restore];
     const counts = await audit(Number(port), candidates);
@@ -53,7 +54,7 @@ export async function runCrashLoop(plan: CrashPlan): Promise<number> {
     await new Promise((resolve) => setTimeout(resolve, 20 + 150 * plan.random()));
     if (plan.random() < 0.3) {
       const other = await RawConnection.connect(Number(port));
-      await other.call('BGREWRITEAOF');
+      await other.call(plan.appendfsync === 'default' && round % 2 === 0 ? 'BGSAVE' : 'BGREWRITEAOF');
       other.close();
     }
     server.process.kill('SIGKILL');
@@ -67,6 +68,19 @@ export async function runCrashLoop(plan: CrashPlan): Promise<number> {
   }
   rmSync(backup, { recursive: true, force: true });
   return accounts.reduce((sum, { confirmed }) => sum + confirmed, 0);
+}
+
+function startServer({ tidelock, dir, appendfsync }: CrashPlan): RunningProcess {
+  if (appendfsync !== 'default')
+    return tidelock.start([
+      ...['serve', '--port', '0', '--dir', dir, '--appendonly', 'yes', '--save', ''],
+      ...['--appendfsync', appendfsync],
+    ]);
+  const program = `
+    const { Engine } = await import(${JSON.stringify(new URL('index.js', pathToFileURL(tidelock.path)))});
+    const engine = await Engine.open({ dir: process.argv[1] });
+    console.log('Ready to accept connections on localhost:' + (await engine.listen(0)).port);`;
+  return captureOutput(spawn(process.execPath, ['--input-type=module', '--eval', program, dir]));
 }
 
 /** Restores the backup, and kills that process at a random time after it has begun to change the directory. */

@@ -14,6 +14,7 @@ beforeAll(async () => {
 
 it.each([
   ['everysec', quickOrFull(5, 14)],
+  ['default', quickOrFull(4, 14)],
   ['always', quickOrFull(3, 6)],
 ] as const)(
   'loses no acknowledged write with appendfsync %s when killed %i times',

@@ -49,7 +49,6 @@ const KEPT_SUFFIX_PATTERN = /\.(outdated|superseded).*/;
 const KEEPS_SNAPSHOT = `aof, keeps ${SNAPSHOT}`;
 const KEEPS_AOF = `snapshot, keeps ${AOF}`;
 const UNNAMED = { ours: ['refuses', KEEPS_SNAPSHOT, KEEPS_AOF], theirs: ['aof', 'snapshot'] } as const;
-const AFTER_CRASH = { ...UNNAMED, ours: [KEEPS_SNAPSHOT, KEEPS_SNAPSHOT, KEEPS_AOF] } as const;
 const NAMED = { ours: ['aof', 'aof', KEEPS_SNAPSHOT], theirs: ['aof', 'snapshot'] } as const;
 const TRUSTS_AOF = {
   ours: [KEEPS_SNAPSHOT, KEEPS_SNAPSHOT, KEEPS_SNAPSHOT],
@@ -188,7 +187,7 @@ const ROWS: readonly Row[] = [
   {
     title: "tidelock's AOF, and a snapshot that a crash kept out of the manifest",
     prepare: crashAfterSnapshot,
-    ...AFTER_CRASH,
+    ...NAMED,
   },
   {
     title: "an older copy of tidelock's AOF, and its latest snapshot",

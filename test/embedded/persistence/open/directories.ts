@@ -1,8 +1,9 @@
 /** Fills data directories with tidelock and redis-server, and reads them. */
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { Engine, type OpenOptions } from '../../../../src/embedded/engine/engine.ts';
 import { RawConnection, requireOracle, WRITE_AOF_BEFORE_REPLY } from '../../../support/redis/oracle.ts';
+import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 export const SNAPSHOT = 'dump.rdb';
 export const AOF = 'appendonlydir';
@@ -24,7 +25,7 @@ export const tidelock: Server = async (dir, appendonly, requests) => {
 /** Like tidelock 0.4.0, which didn't mention the snapshot in the manifest. */
 export const earlierTidelock: Server = async (dir, appendonly, requests) => {
   await tidelock(dir, appendonly, requests);
-  writeFileSync(join(dir, MANIFEST), readFileSync(join(dir, MANIFEST), 'utf8').replace(/^#.*\n/m, ''));
+  writeFileSync(join(dir, MANIFEST), readFileSync(join(dir, MANIFEST), 'utf8').replace(/^#.*\n/gm, ''));
 };
 
 export const redis: Server = async (dir, appendonly, requests) => {
@@ -63,6 +64,13 @@ export async function crashAfterSnapshot(dir: string): Promise<void> {
 export const DIVERGE = 'SET k snapshot; SAVE; SET k aof';
 export const AGREE =
   'SET k both; SADD set b a; HSET hash f 1; ZADD zset 1 a; RPUSH list a; INCR n; EXPIRE n 9999; SAVE';
+
+/** Returns a new directory with the files that a kill would leave now, apart from the lock. */
+export function copyDataFiles(dir: string): string {
+  const copy = createTemporaryDirectory();
+  cpSync(dir, copy, { recursive: true, filter: (path) => !basename(path).startsWith('.tidelock') });
+  return copy;
+}
 
 /** Returns the contents of every file at or below a path. */
 export function readTree(path: string): unknown {

@@ -8,7 +8,6 @@ import { createTemporaryDirectory } from '../../../support/temporary-directory.t
 import { expectWarning } from '../../../support/warnings.ts';
 import {
   AOF,
-  crashAfterSnapshot,
   DIVERGE,
   MANIFEST,
   readTree,
@@ -98,11 +97,13 @@ describe('a restored backup', () => {
   });
 });
 
-it('`tidelock dump` says that it reads the AOF if a crash has kept the snapshot out of the manifest', async () => {
+it('`tidelock dump` says that it reads the AOF if the snapshot is an earlier one', async () => {
   const printError = vi.spyOn(console, 'error').mockImplementation(() => {});
   onTestFinished(() => printError.mockRestore());
   const dir = createTemporaryDirectory();
-  await crashAfterSnapshot(dir);
+  await using engine = await Engine.open({ dir, appendonly: true, save: '' });
+  await engine.save();
+  await restoreAfter(join(dir, SNAPSHOT), () => engine.save());
   expect(await resolveDataPath(dir)).toBe(dir);
   expect(printError.mock.calls).toEqual([[expect.stringContaining(join(dir, SNAPSHOT))]]);
 });
