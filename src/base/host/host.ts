@@ -28,14 +28,6 @@ export interface Host {
   identifyProcess(): object;
   /** Returns the reasons why a server without a record may wait less than a grace period (lua/locks/check/client.lua). */
   listNewServerFlags(address: string): readonly ('is_local' | 'is_test')[];
-  /** Whether the host has removed the lock with this value from Redis, so that nobody needs to ask. */
-  hasRemovedLock(value: string): boolean;
-  /** Whether a fence may send several steps in one query: the marks of a lock with many names, or `BEGIN` and its first statement. */
-  allowsBatching(): boolean;
-  /** Whether the process may be a copy that was restored from a memory snapshot. */
-  clonesProcesses(): boolean;
-  /** Whether other clients may list other servers, so that quorums must compare their lists. */
-  mayMixServerLists(): boolean;
   /** Whether a server may be reset without its connections noticing, so that it forgets what they have sent. */
   readonly resetsServers?: true;
 }

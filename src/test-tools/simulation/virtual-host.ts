@@ -6,7 +6,10 @@ export const VIRTUAL_HOST = {
   warn: () => {},
   warnOnce: () => {},
   setWatchdog: () => ({ cancel: () => {} }),
-  clonesProcesses: () => false,
-  // The tool chooses the servers of all clients. Comparing them would also change the meaning of saved replay codes and tokens.
-  mayMixServerLists: () => false,
 } satisfies Partial<Host>;
+
+/**
+ * Overrides for a quorum's `OverlapCheck`, which keep it from comparing its servers with those of other clients. The lab gives
+ * all clients the same servers. The explorer leads all addresses to one engine, so the check would refuse the quorum.
+ */
+export const WITHOUT_OVERLAP_CHECK = { beforeRound: () => false };

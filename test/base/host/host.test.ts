@@ -12,17 +12,17 @@ function install(host: object): () => void {
 
 it("a World's host replaces only the methods that it has", () => {
   const host = resolveHost(
-    Object.assign(new ManualWorld(), { [HOST_KEY]: { mayMixServerLists: () => false } }),
+    Object.assign(new ManualWorld(), { [HOST_KEY]: { listNewServerFlags: () => ['is_local'] } }),
   );
-  expect([host.mayMixServerLists(), host.allowsBatching()]).toEqual([false, true]);
+  expect([host.listNewServerFlags('cache'), host.runCheck(() => 1)]).toEqual([['is_local'], 1]);
 });
 
 it('an installed host takes over from one that was resolved earlier, until it is removed', () => {
   const host = resolveHost();
-  const uninstall = install({ hasRemovedLock: () => true });
-  expect(host.hasRemovedLock('value')).toBe(true);
+  const uninstall = install({ runCheck: () => false });
+  expect(host.runCheck(() => true)).toBe(false);
   uninstall();
-  expect(host.hasRemovedLock('value')).toBe(false);
+  expect(host.runCheck(() => true)).toBe(true);
 });
 
 it('each process has its own value, and keeps it', () => {

@@ -6,6 +6,7 @@
  * network message. Every other call, and a mutex whose first round is lost, continues in acquisition.ts.
  */
 
+import { RealWorld } from '../../../base/world.ts';
 import type { Lock } from '../api/lock.ts';
 import { findLossAtRelease, isUnconfirmed } from '../api/work-end.ts';
 import type { Release } from '../hold/release.ts';
@@ -29,7 +30,7 @@ import type { ReentrantLocks } from './reentrant.ts';
 
 export class LockCalls {
   readonly context: RoundCollaborators &
-    Pick<QuorumContext, 'instanceSelector' | 'cancellations' | 'values' | 'hasCluster'>;
+    Pick<QuorumContext, 'instanceSelector' | 'cancellations' | 'values' | 'hasCluster' | 'overlapCheck'>;
   readonly registry: LockRegistry;
   readonly #reentrantLocks: ReentrantLocks;
   readonly #services: SharedServices;
@@ -79,8 +80,9 @@ export class LockCalls {
     const { throttle, cancellations, settings } = this.context;
     this.#shutdown.assertAdmitted(request.resources);
     if (request.asyncContext.deferCall?.(this, request, resolve)) return;
-    this.renewIdIfIdle();
-    if (!throttle.isFull) {
+    this.#renewIdIfIdle();
+    // A transferred lock is running out, so its adoption doesn't queue.
+    if (!throttle.isFull || request.transferTicket !== undefined) {
       this.#start(request, resolve);
       return;
     }
@@ -112,7 +114,7 @@ export class LockCalls {
     const { rounds, grants } = this.context.reporter;
     // Listeners expect the caller's async context, which only the general path keeps.
     if (turn === undefined || rounds.hasListeners || grants.hasListeners) {
-      const acquireOwn = () => this.runGeneralPath(request, turn && { turn });
+      const acquireOwn = () => this.#runGeneralPath(request, turn && { turn });
       resolve(this.#reentrantLocks.reenter(request, acquireOwn) ?? acquireOwn());
       return;
     }
@@ -129,7 +131,7 @@ export class LockCalls {
         this.#work.removeAcquisition();
       } else {
         // Continue in a microtask, so that the requests that undo the round's partial grants are sent first.
-        resolve(Promise.resolve().then(() => this.runGeneralPath(request, { turn, lost: round })));
+        resolve(Promise.resolve().then(() => this.#runGeneralPath(request, { turn, lost: round })));
         void Promise.resolve().then(() => this.#work.removeAcquisition());
       }
     });
@@ -139,7 +141,7 @@ export class LockCalls {
   #takeTurnIfUncontended(request: LockRequest): Turn | undefined {
     const { releaseFeed, localQueue } = this.#services;
     const { clientId } = this.context.values;
-    if (!isPlainMutex(request) || request.options.reentrant) return undefined;
+    if (!isPlainMutex(request) || request.options.reentrant || request.transferTicket) return undefined;
     if (request.options.waitMs === 0) return NO_TURN;
     const keys = request.keys[0]!;
     const wasContended =
@@ -199,15 +201,15 @@ export class LockCalls {
     return outcome.result;
   }
 
-  /** Keeps the copies of a process's memory snapshot from sharing lock values. */
-  renewIdIfIdle(): void {
+  /** Keeps the copies of a process's memory snapshot from sharing lock values. A seeded World would give them the same new ID. */
+  #renewIdIfIdle(): void {
     const { settings, values } = this.context;
     const isIdle = this.#work.lockCount === 0 && this.#work.acquisitionCount === 0;
-    if (isIdle && settings.host.clonesProcesses()) values.renewIdAfterPause();
+    if (isIdle && settings.world instanceof RealWorld) values.renewIdAfterPause();
   }
 
   /** @param fastPath the turn that the fast path has taken, and the round that it has lost, if it has run one */
-  runGeneralPath(
+  #runGeneralPath(
     request: LockRequest,
     fastPath?: { readonly turn: Turn; readonly lost?: RoundRunner },
   ): Promise<Lock> {

@@ -99,7 +99,7 @@ interface Exchange {
 export class OverlapCheck {
   /** Set while this client is refused. */
   conflict: SetupConflict | undefined;
-  readonly #context: Collaborators;
+  readonly context: Collaborators;
   readonly #locks: HeldLocks;
   readonly #names: readonly string[];
   /** The ID of this client's list before it knows any identity. */
@@ -139,7 +139,7 @@ export class OverlapCheck {
   #isClosed = false;
 
   constructor(context: Collaborators, locks: HeldLocks) {
-    this.#context = context;
+    this.context = context;
     this.#locks = locks;
     this.#names = context.batchers.map(({ instance }) => encodeURIComponent(instance.name.toWellFormed()));
     this.#createdAtMs = context.settings.world.monotonicMs();
@@ -148,13 +148,12 @@ export class OverlapCheck {
 
   /** Starts an exchange if one is due. Returns whether a round that begins now must wait for it. */
   beforeRound(ttlMs: number, nowMs: number): boolean {
-    const { safeguards, settings } = this.#context;
+    const { safeguards } = this.context;
     this.#usedAtMs = nowMs;
     // A holder must confirm a longer lock within this time, so its process is still there to renew the lease.
     const leaseMs = Math.min(Math.max(ttlMs, MIN_LEASE_MS), safeguards.protectedTtlMs);
     const isDue = nowMs >= this.#renewsAtMs || leaseMs > this.#leaseMs || this.#exchange?.isUnsent === true;
     if (!isDue && nowMs < this.#checkedUntilMs) return false;
-    if (!settings.host.mayMixServerLists()) return false;
     this.#leaseMs = Math.max(this.#leaseMs, leaseMs);
     if (isDue) this.#renew(true);
     else this.#finishIfAnswered();
@@ -163,7 +162,7 @@ export class OverlapCheck {
 
   /** Whether this client has a lease, and no other list is in its way. */
   get isAdmitted(): boolean {
-    return !this.#isRestricted && this.#context.settings.world.monotonicMs() < this.#checkedUntilMs;
+    return !this.#isRestricted && this.context.settings.world.monotonicMs() < this.#checkedUntilMs;
   }
 
   /** Whether a round can count every vote as it arrives. */
@@ -174,7 +173,7 @@ export class OverlapCheck {
 
   /** Whether other clients may have been admitted because this server is a gap in this client's list. */
   isGap(instance: number): boolean {
-    const nowMs = this.#context.settings.world.monotonicMs();
+    const nowMs = this.context.settings.world.monotonicMs();
     return this.#exchange !== undefined && !this.#isAnnounced(instance, nowMs);
   }
 
@@ -234,7 +233,7 @@ export class OverlapCheck {
     return [...this.#names.keys()].filter((each) => this.#isAnnounced(each, atMs));
   }
 
-  #isActive(atMs = this.#context.settings.world.monotonicMs()): boolean {
+  #isActive(atMs = this.context.settings.world.monotonicMs()): boolean {
     if (this.#locks.areAny()) return true;
     const idleMs = atMs - this.#usedAtMs;
     return (
@@ -255,7 +254,7 @@ export class OverlapCheck {
   }
 
   #startExchange(list: ServerList | undefined, followUpCount = 0, isForRound = false): void {
-    const { batchers, settings, quorum } = this.#context;
+    const { batchers, settings, quorum } = this.context;
     if (this.#isClosed) return;
     const startedAtMs = settings.world.monotonicMs();
     for (const [id, untilMs] of this.#storedUntilMs)
@@ -300,7 +299,7 @@ export class OverlapCheck {
     listener: ReplyListener<IdentifyReply>,
     evenIfStalled = false,
   ): string | undefined {
-    const { batchers, values, restartPolicy } = this.#context;
+    const { batchers, values, restartPolicy } = this.context;
     const batcher = batchers[index]!;
     const { isStalled, isReconnecting } = batcher.health;
     if ((isStalled && !evenIfStalled) || isReconnecting || batcher.instance.isClosed?.() === true)
@@ -322,7 +321,7 @@ export class OverlapCheck {
   }
 
   #scheduleRenewal(nowMs: number): void {
-    const { settings, batchers } = this.#context;
+    const { settings, batchers } = this.context;
     const intervalMs = this.#leaseMs / RENEWALS_PER_LEASE;
     this.#renewsAtMs = nowMs + intervalMs;
     this.#timer?.cancel();
@@ -339,14 +338,14 @@ export class OverlapCheck {
     if (exchange !== this.#exchange) return;
     exchange.awaited.delete(index);
     if (reply.kind !== 'down') exchange.replies[index] = reply;
-    exchange.tookMs = Math.ceil(this.#context.settings.world.monotonicMs() - exchange.startedAtMs);
+    exchange.tookMs = Math.ceil(this.context.settings.world.monotonicMs() - exchange.startedAtMs);
     if (exchange.isFinished) this.#finish(exchange);
     else this.#finishIfAnswered();
   }
 
   /** Any server may be the only one that another list shares, so a list that isn't admitted yet waits for all that work. */
   #finishIfAnswered(): void {
-    const { batchers, quorum, settings } = this.#context;
+    const { batchers, quorum, settings } = this.context;
     if (this.#exchange?.isFinished !== false) return;
     const { awaited, replies } = this.#exchange;
     const list = this.#createList(replies);
@@ -373,7 +372,7 @@ export class OverlapCheck {
     if (
       exchange.storedId !== undefined &&
       exchange.isHeeded &&
-      isQuorum(this.#context.quorum, replies.filter(Boolean).length)
+      isQuorum(this.context.quorum, replies.filter(Boolean).length)
     ) {
       this.#checkedUntilMs = startedAtMs + leaseMs - leaseMs / RENEWALS_PER_LEASE;
       this.#admit(this.#survey, exchange);
@@ -429,7 +428,7 @@ export class OverlapCheck {
   }
 
   #compare(survey: Survey, { requestNames, startedAtMs, tookMs }: Exchange): void {
-    const { settings, safeguards } = this.#context;
+    const { settings, safeguards } = this.context;
     const unexpired = this.#laterLists.filter(
       ({ seenAtMs }) => startedAtMs < seenAtMs + safeguards.protectedTtlMs,
     );
@@ -455,7 +454,7 @@ export class OverlapCheck {
   }
 
   #noteReply(survey: Survey, reply: IdentityReply, index: number): void {
-    const { instanceSelector, settings } = this.#context;
+    const { instanceSelector, settings } = this.context;
     const rank = findOwnRank(survey, reply);
     if (Number.isFinite(rank)) this.#ranks[index] = rank;
     if (reply.hasSingleServerClient) instanceSelector.addShared(index);
@@ -475,7 +474,7 @@ export class OverlapCheck {
     this.#announcedUntilMs = [];
     exchange.storedId = undefined;
     if (withdrawn.length === 0) return;
-    for (const index of this.#context.batchers.keys())
+    for (const index of this.context.batchers.keys())
       this.#send(index, { list: undefined, withdrawn }, () => {});
   }
 
@@ -485,10 +484,10 @@ export class OverlapCheck {
       const reply = replies[index];
       return reply?.kind === 'paused' ? [] : [{ name, identity: reply?.identity }];
     });
-    return createServerList(servers, servers.length - this.#context.quorum.votes);
+    return createServerList(servers, servers.length - this.context.quorum.votes);
   }
 
   #nameAll(instances: readonly number[]): string[] {
-    return instances.map((index) => this.#context.batchers[index]!.instance.name);
+    return instances.map((index) => this.context.batchers[index]!.instance.name);
   }
 }

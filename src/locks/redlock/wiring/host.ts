@@ -20,10 +20,6 @@ export function resolveHost(world: World & { readonly [HOST_KEY]?: Partial<Host>
     captureContext: () => current().captureContext(RealWorld.prototype),
     identifyProcess: () => current().identifyProcess(),
     listNewServerFlags: (address) => current().listNewServerFlags(address),
-    hasRemovedLock: (value) => current().hasRemovedLock(value),
-    allowsBatching: () => current().allowsBatching(),
-    clonesProcesses: () => current().clonesProcesses(),
-    mayMixServerLists: () => current().mayMixServerLists(),
   };
 }
 
@@ -38,9 +34,5 @@ function createProcessHost(world: World): Host {
     captureContext: isCloudflareWorker() ? () => UNCHANGED : () => new AsyncResource('tidelock'),
     identifyProcess: () => world,
     listNewServerFlags,
-    hasRemovedLock: () => false,
-    allowsBatching: () => true,
-    clonesProcesses: () => world instanceof RealWorld,
-    mayMixServerLists: () => true,
   };
 }

@@ -231,10 +231,8 @@ export class QuorumLocks {
     const ttlMs = options.ttlMs ?? Math.min(ticket.ttlMs, settings.maxTtlMs);
     const request = parseRequest(this.context, ticket.resources, { ...options, ttlMs });
     const { prefix, resources, slot } = ticket;
-    this.shutdown.assertAdmitted(resources);
-    this.#calls.renewIdIfIdle();
     const keys = slot === undefined ? request.keys : [permitKeysOf(prefix, resources[0]!, slot)];
-    return this.#calls.runGeneralPath({ ...request, keys, transferTicket: ticket });
+    return this.acquireValidated({ ...request, keys, transferTicket: ticket });
   }
 
   /** Adopts a lock, and then runs a callback under it as `using` does. */

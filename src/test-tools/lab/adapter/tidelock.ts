@@ -1,5 +1,6 @@
 /** The adapter for tidelock's own Redlock, which connects through the Instance interface. */
 
+import { WITHOUT_OVERLAP_CHECK } from '../../simulation/virtual-host.ts';
 import { type Optional, omitUndefined } from '../../../base/input/optional.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { Lock } from '../../../locks/redlock/api/lock.ts';
@@ -108,16 +109,10 @@ export function tidelockAdapter(options: TidelockOptions = {}): PortAdapter {
         label: '',
         ...locks,
       };
-      return wrapLibrary(
-        new QuorumLocks(
-          instances,
-          options,
-          { overlapMs: FAILOVER_GRACE_TTLS * ttlMs, ...safeguards },
-          { failsFast, keyPrefix },
-        ),
-        kind,
-        kind === undefined && !sharing,
-      );
+      const scaled = { overlapMs: FAILOVER_GRACE_TTLS * ttlMs, ...safeguards };
+      const quorum = new QuorumLocks(instances, options, scaled, { failsFast, keyPrefix });
+      Object.assign(quorum.context.overlapCheck ?? {}, WITHOUT_OVERLAP_CHECK);
+      return wrapLibrary(quorum, kind, kind === undefined && !sharing);
     },
     readLock: parseLockKey,
     ...(sharing && { readReader: parseReaderMember }),

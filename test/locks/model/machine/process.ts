@@ -3,6 +3,7 @@
  * a time and runs until it has nothing left to do.
  */
 
+import { OverlapCheck } from '../../../../src/locks/redlock/voting/overlap-check.ts';
 import { HOST_KEY } from '../../../../src/base/host/host.ts';
 import type { Timer, World } from '../../../../src/base/world.ts';
 import { slotOf } from '../../../../src/client/hash-slot.ts';
@@ -19,6 +20,13 @@ import type { Input, Output, Request } from './protocol.ts';
 import { createRedlock5, dropInFactory, RedlockApplication } from './redlock-application.ts';
 import type { ScriptCall } from './server.ts';
 import { createLocks, OLDER_CLIENTS, type Release, TidelockApplication } from './tidelock-application.ts';
+
+/** Marks the World of a process whose quorums don't compare their lists of servers, which keeps most searches small. */
+const SKIPS_LISTS = Symbol('skips lists');
+const { beforeRound } = OverlapCheck.prototype;
+OverlapCheck.prototype.beforeRound = function (...args) {
+  return !Reflect.get(this.context.settings.world, SKIPS_LISTS) && beforeRound.apply(this, args);
+};
 
 /** The wall clock time at which every run starts. */
 export const EPOCH_MS = 1_800_000_000_000;
@@ -273,9 +281,10 @@ export class RunningProcess {
     const { rate, index, comparesLists = false } = this.#setup;
     const monotonicMs = () => this.#monotonicMs();
     const nowMs = () => EPOCH_MS + Math.floor((this.nowMs - this.#hiddenMs.wall) * rate);
+    // tidelock 0.18 asks its host whether to compare lists.
     const host = { ...MACHINE_HOST, mayMixServerLists: () => comparesLists };
     return {
-      ...{ [HOST_KEY]: host },
+      ...{ [HOST_KEY]: host, [SKIPS_LISTS]: !comparesLists },
       nowMs,
       nowMicros: () => 1_000 * nowMs() + index,
       monotonicMs,

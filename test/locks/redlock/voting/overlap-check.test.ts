@@ -2,7 +2,6 @@
 
 import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { HOST_KEY } from '../../../../src/base/host/host.ts';
 import DropIn from '../../../../src/node-redlock.ts';
 import {
   type Lock,
@@ -11,7 +10,6 @@ import {
   Redlock,
   type RedlockOptions,
 } from '../../../../src/redlock.ts';
-import { MACHINE_HOST } from '../../../../src/test-tools/lab/world/machine.ts';
 import { type Node, quorumFixture } from '../../../support/redlock/quorum.ts';
 import { allowWarning, captureWarnings } from '../../../support/warnings.ts';
 import { runParameters } from '../../deployment.ts';
@@ -546,13 +544,6 @@ describe('the comparison', () => {
   it('sends nothing for a single server', async () => {
     const { start, use, count } = fixture();
     await use([start('a')]);
-    expect(count('identify')).toBe(0);
-  });
-
-  it('sends nothing in a simulation, whose replay codes depend on every request', async () => {
-    const { clock, start, use, count } = fixture();
-    Object.assign(clock, { [HOST_KEY]: MACHINE_HOST });
-    await use([start('abc')]);
     expect(count('identify')).toBe(0);
   });
 });

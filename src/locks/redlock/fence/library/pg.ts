@@ -1,5 +1,4 @@
 /** The fence for pg (node-postgres). */
-import { resolveHost } from '../../wiring/host.ts';
 import { TransactionFence } from '../transaction/transaction-fence.ts';
 import {
   type DriverFenceOptions,
@@ -35,19 +34,14 @@ export function pgFence(pool: unknown, options?: DriverFenceOptions): unknown {
     throw new TypeError(
       'pgFence needs a Pool of pg, because a Client can only run one transaction at a time',
     );
-  const host = resolveHost();
   return new TransactionFence<GatedClient, IsolationOptions>({
     ...parseDriverOptions('pgFence', options),
     dialect: 'postgres',
     query: (sql, tx = pool) => tx.query(sql),
     async transaction(work, txOptions) {
       const level = parseIsolationLevel(txOptions);
-      const begin = async (client: GatedClient) => {
-        const sql = level === undefined ? 'BEGIN' : `BEGIN ISOLATION LEVEL ${level}`;
-        if (host.allowsBatching()) return prependOnce(client, sql);
-        await client.query(sql);
-        return client;
-      };
+      const sql = level === undefined ? 'BEGIN' : `BEGIN ISOLATION LEVEL ${level}`;
+      const begin = async (client: GatedClient) => prependOnce(client, sql);
       await runPooledTransaction(await borrowFromPg(pool), begin, work);
     },
   });

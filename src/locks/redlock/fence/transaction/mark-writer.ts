@@ -2,7 +2,6 @@
 
 import { AsyncResource } from 'node:async_hooks';
 import { createHash } from 'node:crypto';
-import type { Host } from '../../../../base/host/host.ts';
 import { warnOnce } from '../../../../base/input/warning.ts';
 import type { LockHandle } from '../../hold/lock-view.ts';
 import type { StoredMark } from './dialect.ts';
@@ -38,21 +37,19 @@ type CallEntries = Map<string, CallEntry>;
 export class MarkWriter<Tx> {
   readonly #table: MarkTable<Tx>;
   readonly #pending: PendingStatements;
-  readonly #host: Host;
   /** For each lock, the entries of the calls that share it. */
   readonly #callEntries = new WeakMap<object, Map<LockHandle, CallEntries>>();
 
-  constructor(table: MarkTable<Tx>, pending: PendingStatements, host: Host) {
+  constructor(table: MarkTable<Tx>, pending: PendingStatements) {
     this.#table = table;
     this.#pending = pending;
-    this.#host = host;
   }
 
   /** @throws StaleToken if the holder has lost its lock, or is a nested call whose caller has lost its entry */
   async write(holder: Holder): Promise<readonly MarkBatch[]> {
     const { resources, handle } = holder;
     const callers = handle?.isNested === true ? this.#listCallers(handle) : [];
-    const isBatched = resources.length > MAX_UNBATCHED_NAMES && this.#host.allowsBatching();
+    const isBatched = resources.length > MAX_UNBATCHED_NAMES;
     const batches: MarkBatch[] = [];
     for (const batch of isBatched ? [resources] : resources.map((resource) => [resource]))
       batches.push(await this.#writeBatch(holder, batch));
@@ -124,7 +121,7 @@ export class MarkWriter<Tx> {
     if (foreign.length === 0) return found;
 
     // If the lock is still held now, the marks that were there before can't be a later holder's.
-    if (this.#host.hasRemovedLock(value) || !(await holder.confirm()))
+    if (!(await holder.confirm()))
       throw createStaleToken(holder, foreign[0]!.resource);
     const marks = await upsert(foreign.map(({ entry }) => entry));
     const refused = marks.find(isForeign);
