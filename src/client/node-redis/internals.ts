@@ -2,6 +2,8 @@
  * The only file that uses the undocumented members of node-redis 5 and later. Any release may rename them, so each function
  * checks what it finds, and says what happens without it.
  */
+import { tryOrUndefined } from '../../base/error.ts';
+import { hasLibraryMethod } from '../transport/stock-method.ts';
 import { hasMethod } from '../transport/has-method.ts';
 import type { Operand } from '../transport/sender.ts';
 import { findBoundClient, readIfStable } from '../transport/wrapper.ts';
@@ -12,10 +14,18 @@ export interface CommandOptions {
   readonly timeout?: number;
 }
 
+export interface NodeAddress {
+  readonly host?: string;
+  readonly port?: number;
+}
+
 export interface ClientOptions {
   readonly keyPrefix?: Operand;
   readonly disableOfflineQueue?: boolean;
   readonly commandOptions?: CommandOptions;
+  readonly name?: string;
+  readonly sentinelRootNodes?: readonly NodeAddress[];
+  readonly rootNodes?: readonly { readonly url?: string; readonly socket?: NodeAddress }[];
   /** A cluster's options for its nodes. */
   readonly defaults?: ClientOptions;
 }
@@ -72,6 +82,17 @@ export function hidesItsClient(client: object): boolean {
  */
 export function optionsOf(client: object): ClientOptions | undefined {
   return internalsOf(client).options ?? internalsOf(client)._options;
+}
+
+/**
+ * Returns a Sentinel client's options, which are private. Its `duplicate` passes them to the constructor of `this`, so it is called
+ * on a stand-in whose constructor returns them, and no client is created. Without them, messages call the server `instance-1`.
+ */
+export function sentinelOptionsOf(client: object): ClientOptions | undefined {
+  const root = unwrapView(client);
+  if (!isSentinel(root) || !hasLibraryMethod(root, 'duplicate')) return undefined;
+  const standIn = Object.create({ constructor: Object }, { _self: { value: root } });
+  return tryOrUndefined(() => Reflect.get(root, 'duplicate').call(standIn));
 }
 
 /** Pools and Sentinel clients only have `_keyPrefix`. Without it, the command that ends the first wait lacks their prefix. */

@@ -8,6 +8,8 @@
  */
 
 import type { Timer } from '../../../base/world.ts';
+import { blocksQuorum } from '../core/quorum.ts';
+import { toVerdicts } from '../voting/ask-quorum.ts';
 import type { Verdict } from '../error.ts';
 import { graceLeftMs } from '../failure/advice.ts';
 import { ageVerdicts } from '../failure/verdict.ts';
@@ -135,7 +137,7 @@ export class Pause implements Waker {
   }
 
   /** Records the replies to a call that too few servers could answer. */
-  recordOutage(call: PausedCall, verdicts: readonly Verdict[], askedAtMs = this.#nowMs()): void {
+  recordOutage(call: Omit<PausedCall, 'options'>, verdicts: readonly Verdict[], askedAtMs = this.#nowMs()): void {
     const [nowMs, leftMs] = [this.#nowMs(), graceLeftMs(verdicts, this.#context.quorum)];
     this.#skipIdleTime(askedAtMs, leftMs > 0);
     const period = (this.#current ??= {
@@ -151,6 +153,20 @@ export class Pause implements Waker {
       if (!period.announced && nowMs - period.firstSeenAtMs >= MIN_OUTAGE_MS)
         this.#announce(period, verdicts, 0);
     }
+  }
+
+  /**
+   * Records an outage if a quorum has stalled. Requests to a frozen server, or in a client that hides its reconnects, only fail after
+   * many seconds, or never.
+   */
+  recordSilence(sender: QuorumContext, keys: readonly ResourceKeys[], askedAtMs: number): void {
+    const failures = sender.batchers.map((batcher) =>
+      batcher.health.isStalledFor(batcher.restartRecordKeyFor(keys[0]!.lock))
+        ? ({ kind: 'timed-out', afterMs: Math.round(this.#nowMs() - askedAtMs) } as const)
+        : undefined,
+    );
+    if (!blocksQuorum(sender.quorum, failures.filter(Boolean).length)) return;
+    this.recordOutage({ resources: keys.map(({ resource }) => resource), keys }, toVerdicts(sender, failures), askedAtMs);
   }
 
   /** Records that Redis has answered a call as usual. */
@@ -249,7 +265,7 @@ export class Pause implements Waker {
     return this.#context.batchers.some(({ isSharded }) => isSharded);
   }
 
-  #findRecord({ keys }: PausedCall): string {
+  #findRecord({ keys }: Pick<PausedCall, 'keys'>): string {
     const { batchers } = this.#context;
     return (batchers.find(({ isSharded }) => isSharded) ?? batchers[0]!).restartRecordKeyFor(keys[0]!.lock);
   }

@@ -92,6 +92,7 @@ export class QuorumLocks {
           giveUp: (conflict) => this.#giveUpLocks(conflict),
         },
         reporter: parent?.context.reporter,
+        onSilence: (keys, askedAtMs) => this.pause.recordSilence(this.context, keys, askedAtMs),
       },
       {
         onReconnect: (instance) => this.#onReconnect(instance),

@@ -65,6 +65,16 @@ it('an outage and the grace period after it are one pause, whose end is announce
   expect(locks.counters.pausedMs).toEqual(about(15_000));
 });
 
+it('a server that stops answering is logged long before any call times out', async () => {
+  const { clock, engine, locks, use, lines } = await createService();
+  engine.stall();
+  const call = use('a').catch(() => {});
+  await clock.advanceAsync(3_000);
+  expect(lines).toEqual([expect.stringMatching(/until Redis is back: Redis at \S+ doesn't answer\.$/)]);
+  expect(locks.counters.pausedMs).toEqual(about(3_000));
+  await clock.advanceUntil(call);
+});
+
 it('a Redlock for each request shares its lines with the others', async () => {
   const { clock, engine, createLocks, use, lines } = await createService();
   await engine.failover();
