@@ -142,7 +142,8 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
     'a cache for each list of tokens, held weakly',
   'client/transport/sender.ts transportsWithoutEval': "marks some of the user's clients, held weakly",
   'client/transport/stock-method.ts stockMethods': 'a cache with the same result for all clients of a class',
-  'client/bun.ts connectionsByClient': "one entry for each of the user's clients, shared by all locks",
+  'client/bun/adapter.ts connectionsByClient':
+    "one entry for each of the user's clients, shared by all locks",
   'client/node-redis/outage.ts requestsByClient': "one entry for each of the user's clients, held weakly",
   'client/node-redis/handoff.ts nodeRedisHandoffs': 'counts the messages on a channel of the process',
   'client/transport/connection.ts sentByConnection': 'one entry for each connection, held weakly',

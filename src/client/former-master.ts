@@ -1,5 +1,5 @@
 /** Reaches the master that a Sentinel client has left, which other clients may still be using (see lua/locks/retire.lua). */
-import type { Instance } from './instance.ts';
+import type { InternalInstance } from './internal-instance.ts';
 import { fetchServerKeys } from './server-key.ts';
 import { type OpenConnection, sendOnNewConnection } from './server-probe.ts';
 import type { Transport } from './transport/sender.ts';
@@ -21,7 +21,7 @@ export function createEvaluateOnFormerMaster(
   identity: object,
   transport: Transport,
   findMaster: () => Promise<Master | undefined>,
-): NonNullable<Instance['evaluateOnFormerMaster']> {
+): NonNullable<InternalInstance['evaluateOnFormerMaster']> {
   const masters = mastersByClient.get(identity) ?? new Map<string, Master>();
   mastersByClient.set(identity, masters);
   return async ({ source }, keys, args, { scope, world }) => {

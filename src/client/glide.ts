@@ -8,7 +8,8 @@
 import { createHash } from 'node:crypto';
 import { createServerQueries } from './appendfsync.ts';
 import { connectionWatchOf } from './connection-watch.ts';
-import type { Instance, Script } from './instance.ts';
+import type { Script } from './instance.ts';
+import type { InternalInstance } from './internal-instance.ts';
 import { MismatchedReply } from './mismatched-reply.ts';
 import {
   flattenMaps,
@@ -41,7 +42,7 @@ const MAX_IDENTITIES = 1_024;
 const identitiesByClient = new WeakMap<GlideClient, Set<string>>();
 
 /** The adapter has no `subscribe`, so waiting callers poll. */
-export function glideInstance(client: GlideClient, name: string): Instance {
+export function glideInstance(client: GlideClient, name: string): InternalInstance {
   const { addresses = [], requestTimeout } = (client as GlideClient & GlideInternals).config ?? {};
   const isCluster = isGlideCluster(client);
   // With several addresses, a direct command may be answered by a replica.

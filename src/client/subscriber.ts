@@ -11,7 +11,8 @@
 
 import { RealWorld, type World } from '../base/world.ts';
 import type { ConnectionWatch } from './connection-watch.ts';
-import type { Instance, Unsubscribe } from './instance.ts';
+import type { Unsubscribe } from './instance.ts';
+import type { InternalInstance } from './internal-instance.ts';
 
 /** A client's subscribed connection. */
 export interface SubscribedConnection {
@@ -89,7 +90,7 @@ const subscribersByWatch = new WeakMap<ConnectionWatch, Subscriber>();
 export function subscriptionMethodsOf(
   watch: ConnectionWatch,
   source: SubscriptionSource,
-): Required<Pick<Instance, 'subscribe' | 'dropSubscriptions' | 'close'>> {
+): Required<Pick<InternalInstance, 'subscribe' | 'dropSubscriptions' | 'close'>> {
   const subscriber = subscribersByWatch.get(watch) ?? new Subscriber(watch);
   subscribersByWatch.set(watch, subscriber);
   const owner = { source };

@@ -3,7 +3,7 @@
  * because its `eval` parses replies as JSON, which would turn the string '101' into a number.
  */
 
-import type { Instance } from './instance.ts';
+import type { InternalInstance } from './internal-instance.ts';
 import { rawTransport } from './transport/raw.ts';
 import { createEvaluate, type Operand, type ScriptCall, type Transport } from './transport/sender.ts';
 
@@ -39,7 +39,7 @@ export function isUpstash(client: unknown): client is UpstashClient {
 /**
  * Adapts an Upstash client. The adapter has no `subscribe`, so it keeps no connection open, and waiting callers poll.
  */
-export function upstashInstance(client: UpstashClient, name: string): Instance {
+export function upstashInstance(client: UpstashClient, name: string): InternalInstance {
   const { baseUrl = '' } = requesterOf(client);
   return {
     name: URL.canParse(baseUrl) ? new URL(baseUrl).host : name,

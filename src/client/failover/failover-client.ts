@@ -7,7 +7,7 @@
 import { isError } from '../../base/error.ts';
 import { whenAborted } from '../../base/event-loop.ts';
 import { RealWorld, type Timer, type World } from '../../base/world.ts';
-import type { Instance } from '../instance.ts';
+import type { InternalInstance } from '../internal-instance.ts';
 import { delegateMethods } from '../lock/follow-swaps.ts';
 import { ReconnectLimit } from '../reconnect-limit.ts';
 import { KnownServers } from './known-servers.ts';
@@ -22,7 +22,7 @@ const MAX_ATTEMPTS = 5;
 
 export interface FailoverOptions {
   /** Opens a client, which must be closed when the signal aborts. */
-  open(signal: AbortSignal): Promise<Instance>;
+  open(signal: AbortSignal): Promise<InternalInstance>;
   readonly originKey: string;
   warn(message: string): void;
   /** Real by default, because a test that advances the clock of its locks gives the network no time to answer. */
@@ -31,13 +31,13 @@ export interface FailoverOptions {
 
 /** The connection that the locks are using. */
 interface Route {
-  readonly instance: Instance;
+  readonly instance: InternalInstance;
   /** Closes a client that tidelock has opened. */
   readonly closing?: AbortController;
 }
 
 /** @param own the application's client. Its methods, like those of an opened client, must not throw */
-export function withFailoverClient(own: Instance, options: FailoverOptions): Instance {
+export function withFailoverClient(own: InternalInstance, options: FailoverOptions): InternalInstance {
   const failover = new Failover(own, options);
   const current = () => failover.route.instance;
   return {
@@ -70,7 +70,7 @@ class Failover {
   route: Route;
   servers: KnownServers;
   readonly reconnectListeners: (() => void)[] = [];
-  readonly #own: Instance;
+  readonly #own: InternalInstance;
   readonly #options: FailoverOptions;
   readonly #world: World;
   readonly #attempts = new Set<AbortController>();
@@ -93,7 +93,7 @@ class Failover {
     for (const listener of this.reconnectListeners) listener();
   };
 
-  constructor(own: Instance, options: FailoverOptions) {
+  constructor(own: InternalInstance, options: FailoverOptions) {
     this.#own = own;
     this.#options = options;
     this.#world = options.world ?? new RealWorld();

@@ -7,7 +7,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { World } from '../../base/world.ts';
-import type { Instance } from '../instance.ts';
+import type { InternalInstance } from '../internal-instance.ts';
 import { MismatchedReply } from '../mismatched-reply.ts';
 
 /** ARGV[1] is repeated. If there is an ARGV[2], the key is the origin key, and a master stores that value unless it is empty. */
@@ -39,7 +39,7 @@ interface Server {
 }
 
 export class KnownServers {
-  readonly #instance: Instance;
+  readonly #instance: InternalInstance;
   readonly #originKey: string;
   readonly #world: World;
   /** Holds a key of each server, by its run ID. A run ID from an earlier connection could pass for a failover after a mere restart. */
@@ -49,7 +49,7 @@ export class KnownServers {
   #refreshedAtMs = Number.NEGATIVE_INFINITY;
 
   /** Create another one whenever the instance reconnects. */
-  constructor(instance: Instance, originKey: string, world: World) {
+  constructor(instance: InternalInstance, originKey: string, world: World) {
     this.#instance = instance;
     this.#originKey = originKey;
     this.#world = world;
@@ -78,7 +78,7 @@ export class KnownServers {
   }
 
   /** @throws Error with the reason, unless the candidate leads to a master that has replaced one of these servers */
-  async checkSuccessor(candidate: Instance): Promise<void> {
+  async checkSuccessor(candidate: InternalInstance): Promise<void> {
     if (this.#keysByRunId.size === 0)
       throw new Error(
         'no lock call has identified the old server on this connection, so nothing proves a failover',
@@ -111,7 +111,7 @@ export class KnownServers {
     this.#identify(this.#instance, key, true).then(remember, () => key === this.#originKey && this.expire());
   }
 
-  async #identify(instance: Instance, key: string, mayWrite: boolean): Promise<Server> {
+  async #identify(instance: InternalInstance, key: string, mayWrite: boolean): Promise<Server> {
     const tag = this.#world.randomName(16);
     const args = key === this.#originKey ? [tag, mayWrite ? tag : ''] : [tag];
     const reply = await instance.evaluate(IDENTIFY, [key], args, NEVER_ABORTED);

@@ -3,8 +3,9 @@
  * including Sentinel and Cluster, iovalkey, and any other object with the same `eval` and `evalsha` methods.
  */
 
+import { nameCluster } from '../cluster-name.ts';
 import { createEvaluateOnFormerMaster, type Master } from '../former-master.ts';
-import type { Instance, ServerLocation } from '../instance.ts';
+import type { InternalInstance, ServerLocation } from '../internal-instance.ts';
 import { IOREDIS_REMEDIES, REPLACE_CLIENT } from '../remedies.ts';
 import { subscriptionMethodsOf } from '../subscriber.ts';
 import { rejectCallbackClient } from '../transport/callback-client.ts';
@@ -12,7 +13,7 @@ import { hasMethod } from '../transport/has-method.ts';
 import { createEvaluate } from '../transport/sender.ts';
 import { hasLibraryMethod } from '../transport/stock-method.ts';
 import { findBoundClient } from '../transport/wrapper.ts';
-import { selectedDatabaseOf, serverAddressOf } from './internals.ts';
+import { firstStartupNodeOf, selectedDatabaseOf, serverAddressOf } from './internals.ts';
 import { isClosed, OfflineRequests, watchOf } from './outage.ts';
 import { type SingleClient, singleServerMethodsOf } from './single-server.ts';
 import { clusterSubscriptionSource, type IoredisCluster, openProbeConnection } from './subscription.ts';
@@ -57,7 +58,7 @@ interface SentinelAddress {
 }
 
 /** @throws TypeError for a client that only supports callbacks */
-export function ioredisInstance(client: EvalClient, name: string): Instance {
+export function ioredisInstance(client: EvalClient, name: string): InternalInstance {
   rejectCallbackClient(client, name, 'locks');
   const address = addressOf(client) ?? name;
   if (!isIoredis(client)) return { name: address, evaluate: createCheckedEvaluate(client) };
@@ -74,7 +75,7 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
     locate: () => locate(watched),
     ...(Object(watched.options?.Connector).isTidelockEngine === true && { isEngine: true }),
     ...(client.isCluster === true ? clusterMethodsOf(client) : singleServerMethodsOf(client)),
-    ...(sentinelGroupOf(watched) !== undefined && {
+    ...(usesSentinels(watched) && {
       hasSentinels: true,
       evaluateOnFormerMaster: createEvaluateOnFormerMaster(
         watchOf(client),
@@ -95,7 +96,7 @@ function findHost({ options = {} }: IoredisClient): string | undefined {
 function locate(client: IoredisClient): ServerLocation {
   const node = client.nodes?.()[0] ?? client;
   const { tls, enableTLSForSentinelMode, db = 0 } = node.options ?? {};
-  const hasSentinels = sentinelGroupOf(client) !== undefined;
+  const hasSentinels = usesSentinels(client);
   return {
     address: hasSentinels ? findMaster(client)?.address : addressOf(node),
     isTls: Boolean(tls) && (!hasSentinels || enableTLSForSentinelMode === true),
@@ -117,7 +118,7 @@ function findMaster(client: IoredisClient): Master | undefined {
 }
 
 /** A Cluster needs no probe, because it retries about ten times a second by itself. */
-function clusterMethodsOf(cluster: IoredisClient): Omit<Instance, 'name'> {
+function clusterMethodsOf(cluster: IoredisClient): Omit<InternalInstance, 'name'> {
   const offlineRequests = new OfflineRequests(findBoundClient(cluster));
   return {
     evaluate: offlineRequests.track(createEvaluate(ioredisTransport(cluster, true))),
@@ -135,7 +136,7 @@ function maxQueueMsOf(options: IoredisOptions = {}): number | undefined {
 }
 
 /** Runs scripts on a client of an unknown library. If that returns nothing, it only supports callbacks. */
-function createCheckedEvaluate(client: EvalClient): Instance['evaluate'] {
+function createCheckedEvaluate(client: EvalClient): InternalInstance['evaluate'] {
   const evaluate = createEvaluate(ioredisTransport(client, true));
   return async (script, keys, args) => {
     const reply = await evaluate(script, keys, args);
@@ -154,17 +155,9 @@ function isIoredis(client: EvalClient): client is IoredisClient {
 /** The default name of a Sentinel master. Unrelated Sentinel groups often share it. */
 const DEFAULT_MASTER = 'mymaster';
 
-/**
- * Returns the master's name plus its sentinels' addresses, to tell apart groups whose masters share a name. Returns
- * undefined for a client without sentinels.
- */
-export function sentinelGroupOf(client: object): string | undefined {
+function usesSentinels(client: object): boolean {
   const { sentinels } = (client as Partial<IoredisClient>).options ?? {};
-  if (!Array.isArray(sentinels) || sentinels.length === 0) return undefined;
-  const addresses = sentinels.map(
-    ({ host, port }: SentinelAddress) => `${host ?? 'localhost'}:${port ?? 26_379}`,
-  );
-  return `${addressOf(client as EvalClient)} (${addresses.sort().join(', ')})`;
+  return Array.isArray(sentinels) && sentinels.length > 0;
 }
 
 /**
@@ -173,10 +166,11 @@ export function sentinelGroupOf(client: object): string | undefined {
  */
 function addressOf(client: EvalClient): string | undefined {
   const { options, isCluster } = client as Partial<IoredisClient>;
-  if (options === undefined || isCluster === true) return undefined;
-  const { path, host, port, name, sentinels, Connector } = options;
+  if (isCluster === true) return nameCluster(firstStartupNodeOf(client));
+  if (options === undefined) return undefined;
+  const { path, host, port, name, Connector } = options;
   if (typeof Connector === 'function') return undefined;
-  if (Array.isArray(sentinels) && sentinels.length > 0) return `sentinel:${name ?? DEFAULT_MASTER}`;
+  if (usesSentinels(client)) return `sentinel:${name ?? DEFAULT_MASTER}`;
   if (typeof path === 'string') return path;
   return typeof port === 'number' ? `${host ?? 'localhost'}:${port}` : undefined;
 }

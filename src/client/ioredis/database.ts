@@ -9,7 +9,7 @@ import {
   type OpenProbeConnection,
   type Send,
 } from '../direct-command.ts';
-import type { Instance } from '../instance.ts';
+import type { InternalInstance } from '../internal-instance.ts';
 import { selectedDatabaseOf } from './internals.ts';
 import { identityOf } from './wrapper.ts';
 
@@ -22,7 +22,7 @@ export function databaseMethodsOf(
   client: object,
   send: Send,
   open: OpenProbeConnection,
-): Required<Pick<Instance, 'hasLeftDatabase0' | 'restoreDatabase'>> {
+): Required<Pick<InternalInstance, 'hasLeftDatabase0' | 'restoreDatabase'>> {
   const sendGuarded = guardDirectCommands(identityOf(client), send, open, PROBED_COMMANDS);
   const wantedDatabase = () => selectedDatabaseOf(client) ?? 0;
   return {

@@ -216,3 +216,8 @@ export function serverAddressOf(
   const [host, port] = [socket?._host ?? socket?.remoteAddress, socket?.remotePort];
   return host === undefined || port === undefined ? undefined : { host, port };
 }
+
+/** Returns a cluster's first startup node. Without `startupNodes`, messages call the cluster `instance-1`. */
+export function firstStartupNodeOf(cluster: object): unknown {
+  return (cluster as { readonly startupNodes?: readonly unknown[] }).startupNodes?.[0];
+}

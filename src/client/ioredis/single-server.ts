@@ -2,7 +2,7 @@
 
 import { createServerQueries } from '../appendfsync.ts';
 import { guardDirectCommands, type Send } from '../direct-command.ts';
-import type { Instance } from '../instance.ts';
+import type { InternalInstance } from '../internal-instance.ts';
 import { probeMethodsOf } from '../server-probe.ts';
 import { subscriptionMethodsOf } from '../subscriber.ts';
 import { createEvaluate } from '../transport/sender.ts';
@@ -18,7 +18,7 @@ import { identityOf } from './wrapper.ts';
 
 export type SingleClient = CallingClient & DuplicableClient & ReconnectingClient;
 
-export function singleServerMethodsOf(client: SingleClient): Omit<Instance, 'name'> {
+export function singleServerMethodsOf(client: SingleClient): Omit<InternalInstance, 'name'> {
   const watched = findBoundClient(client);
   const watch = watchOf(client);
   const offlineRequests = new OfflineRequests(watched);

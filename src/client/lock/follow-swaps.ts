@@ -10,7 +10,7 @@
  */
 import { realQueueMicrotask } from '../../base/event-loop.ts';
 import { RealWorld, type World } from '../../base/world.ts';
-import type { Instance } from '../instance.ts';
+import type { InternalInstance } from '../internal-instance.ts';
 import { ReconnectLimit } from '../reconnect-limit.ts';
 
 type Method = (...args: unknown[]) => unknown;
@@ -19,7 +19,7 @@ type Method = (...args: unknown[]) => unknown;
  * @param identify returns an object that differs for each client behind the wrapper
  * @param adapt adapts the client that is behind the wrapper now
  */
-export function followSwaps(identify: () => object, adapt: () => Instance): Instance {
+export function followSwaps(identify: () => object, adapt: () => InternalInstance): InternalInstance {
   const follower = new SwapFollower(identify, adapt);
   const { inUse } = follower;
   return {
@@ -45,12 +45,12 @@ export function followSwaps(identify: () => object, adapt: () => Instance): Inst
 
 class SwapFollower {
   /** The instance of the client that was last found behind the wrapper. */
-  instance: Instance;
+  instance: InternalInstance;
   /** The instances that may have subscriptions and requests. */
-  readonly inUse = new Set<Instance>();
+  readonly inUse = new Set<InternalInstance>();
   readonly #identify: () => object;
-  readonly #adapt: () => Instance;
-  readonly #instancesByIdentity = new WeakMap<object, Instance>();
+  readonly #adapt: () => InternalInstance;
+  readonly #instancesByIdentity = new WeakMap<object, InternalInstance>();
   readonly #returnLimit = new ReconnectLimit();
   readonly #reconnectListeners: (() => void)[] = [];
   readonly #closeListeners: (() => void)[] = [];
@@ -68,7 +68,7 @@ class SwapFollower {
     if (this.#swap !== 'unreported') for (const listener of this.#closeListeners) listener();
   };
 
-  constructor(identify: () => object, adapt: () => Instance) {
+  constructor(identify: () => object, adapt: () => InternalInstance) {
     this.#identify = identify;
     this.#adapt = adapt;
     this.#identity = identify();
@@ -77,7 +77,7 @@ class SwapFollower {
   }
 
   /** Looks for a swap. If the wrapper throws, nothing has changed. */
-  current(): Instance {
+  current(): InternalInstance {
     const found = this.#identify();
     if (found === this.#identity) return this.instance;
     const known = this.#instancesByIdentity.get(found);
@@ -114,7 +114,7 @@ class SwapFollower {
     return atMs === undefined ? undefined : Math.max(atMs, this.#swappedAtMs ?? atMs);
   }
 
-  #adaptNew(identity: object): Instance {
+  #adaptNew(identity: object): InternalInstance {
     const adapted = this.#adapt();
     this.#instancesByIdentity.set(identity, adapted);
     adapted.onReconnect?.(this.#onReconnect);
@@ -140,7 +140,7 @@ class SwapFollower {
 }
 
 /** Copies an instance, and replaces each of its methods with one that calls the current instance. */
-export function delegateMethods(first: Instance, current: () => Instance): Instance {
+export function delegateMethods(first: InternalInstance, current: () => InternalInstance): InternalInstance {
   const methods: Record<string, Method> = {};
   for (const [name, member] of Object.entries(first))
     if (typeof member === 'function') methods[name] = (...args) => Reflect.get(current(), name)?.(...args);

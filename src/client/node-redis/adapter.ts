@@ -4,80 +4,54 @@
  */
 
 import { createServerQueries, fetchInfo, fetchRunIdIfFsyncAlways } from '../appendfsync.ts';
-import { guardDirectCommands, type Send } from '../direct-command.ts';
+import { nameCluster } from '../cluster-name.ts';
+import type { Send } from '../direct-command.ts';
 import { createEvaluateOnFormerMaster } from '../former-master.ts';
-import type { Instance, ServerLocation } from '../instance.ts';
+import type { InternalInstance } from '../internal-instance.ts';
 import { NODE_REDIS_REMEDIES, REPLACE_CLIENT } from '../remedies.ts';
-import { fetchServerKey, fetchServerKeys } from '../server-key.ts';
+import { fetchServerKey } from '../server-key.ts';
 import { createChannelPrefixer, subscriptionMethodsOf } from '../subscriber.ts';
 import { hasMethod } from '../transport/has-method.ts';
 import { rawTransport } from '../transport/raw.ts';
 import { createEvaluate, type Transport } from '../transport/sender.ts';
-import { addSharedListener } from '../transport/shared-listener.ts';
 import { hasLibraryMethod } from '../transport/stock-method.ts';
-import { createEvaluateOnDisk, withSingleConnection } from '../wait-aof.ts';
-import { countNodeRedisHandoffs } from './handoff.ts';
+import { addressOf, findHost, locate } from './address.ts';
 import {
   commandOptionsOf,
   hidesItsClient,
-  keyPrefixOf,
   lendsClients,
   optionsOf,
+  sentinelOptionsOf,
   unwrapView,
   withSingleClient,
 } from './internals.ts';
 import { isCluster, isPool, isSentinel, isVersion4, promiseApiOf } from './kind.ts';
+import { borrowingEvaluateOnDisk, evaluateOnDiskOf } from './on-disk.ts';
 import { nodeRedisProbeMethodsOf, UnwrittenRequests, watchOf } from './outage.ts';
+import {
+  createReconnectWatcher,
+  createSend,
+  type NodeRedisClient,
+  type NodeRedisSocket,
+  type PlainClient,
+} from './plain-client.ts';
 import {
   borrowingSubscriptionSource,
   type ClientCluster,
   clusterSubscriptionSource,
   openProbeConnection,
-  type SingleClient,
   singleSubscriptionSource,
 } from './subscription.ts';
 import { isWrapped, nodeRedisTransport } from './transport.ts';
 
-type EvalOptions = {
-  readonly keys: string[];
-  readonly arguments: string[];
-};
-
-/** A node-redis client, pool, sentinel client or cluster, version 4 or later. */
-export interface NodeRedisClient {
-  evalSha(sha1: string, options: EvalOptions): Promise<unknown>;
-  eval(source: string, options: EvalOptions): Promise<unknown>;
-}
-
-type EvaluateOnDisk = NonNullable<Instance['evaluateOnDisk']>;
-
-/** A client with one connection. */
-interface PlainClient extends NodeRedisClient, SingleClient {
-  readonly isReady?: boolean;
-  readonly options?: SingleClient['options'] & {
-    readonly url?: string;
-    readonly database?: number;
-    readonly socket?: NodeRedisSocket;
-  };
-  sendCommand(args: string[], options?: object): Promise<unknown>;
-}
-
-interface NodeRedisSocket {
-  readonly host?: string;
-  readonly port?: number;
-  readonly path?: string;
-  readonly tls?: boolean;
-}
-
 type Cluster = NodeRedisClient & ClientCluster & { readonly masters?: readonly NodeRedisSocket[] };
 type SentinelClient = NodeRedisClient & { getMasterNode?(): NodeRedisSocket | undefined };
 
-const DEFAULT_PORT = 6379;
 /** The command timeout that version 6 applies unless the user sets one. */
 const DEFAULT_TIMEOUT_MS = 5_000;
 
 /** @throws TypeError for `legacy()` clients, which only support callbacks */
-export function nodeRedisInstance(client: NodeRedisClient, name: string): Instance {
+export function nodeRedisInstance(client: NodeRedisClient, name: string): InternalInstance {
   if (isLegacyCallbackApi(client))
     throw new TypeError(`${name} is the callback API from node-redis's legacy(): pass the client itself`);
   const unwritten = new UnwrittenRequests(client);
@@ -120,7 +94,11 @@ function createIsClosed(client: NodeRedisClient & { readonly isOpen?: boolean })
   };
 }
 
-function instanceOfKind(client: NodeRedisClient, name: string, unwritten: UnwrittenRequests): Instance {
+function instanceOfKind(
+  client: NodeRedisClient,
+  name: string,
+  unwritten: UnwrittenRequests,
+): InternalInstance {
   if (isCluster(client)) return clusterInstance(client as Cluster, name, unwritten);
   if (isSentinel(client)) return sentinelInstance(client, name, unwritten);
   if (isPool(client)) return poolInstance(client, name, unwritten);
@@ -137,7 +115,7 @@ function maxQueueMsOf(client: object): number | undefined {
   return (timeoutMs === DEFAULT_TIMEOUT_MS ? options?.commandOptions?.timeout : timeoutMs) || undefined;
 }
 
-function plainInstance(client: PlainClient, name: string, unwritten: UnwrittenRequests): Instance {
+function plainInstance(client: PlainClient, name: string, unwritten: UnwrittenRequests): InternalInstance {
   const send = createWithdrawableSend(client, unwritten);
   // Version 4 has no key prefix, so raw commands do the same as its methods.
   const transport = isVersion4(client)
@@ -162,17 +140,6 @@ function withdrawableTransport(client: NodeRedisClient, unwritten: UnwrittenRequ
   });
 }
 
-/** A holder must reclaim its locks as soon as a restarted server is back, before a new process can take them. */
-function createReconnectWatcher(owner: NodeRedisClient): (single: object) => void {
-  const watch = watchOf(owner);
-  const isClusterOwner = isCluster(owner);
-  return (single) => {
-    // Any node of a cluster will do, and a message that names it should stay the same.
-    if (watch.borrowedClient === undefined || !isClusterOwner) watch.borrowedClient = single;
-    watch.watchReconnects(single as PlainClient);
-  };
-}
-
 function createWithdrawableSend(client: PlainClient, unwritten: UnwrittenRequests): Send {
   if (!isVersion4(client)) return (args) => unwritten.send(client, (view) => view.sendCommand([...args]));
   const isConnected = () => client.isReady ?? watchOf(client).lastError === undefined;
@@ -180,7 +147,7 @@ function createWithdrawableSend(client: PlainClient, unwritten: UnwrittenRequest
     unwritten.sendOnVersion4(isConnected, (options) => promiseApiOf(client).sendCommand([...args], options));
 }
 
-function poolInstance(pool: NodeRedisClient, name: string, unwritten: UnwrittenRequests): Instance {
+function poolInstance(pool: NodeRedisClient, name: string, unwritten: UnwrittenRequests): InternalInstance {
   const transport = withdrawableTransport(pool, unwritten);
   const evaluate = createEvaluate(transport);
   const watch = watchOf(pool);
@@ -200,9 +167,15 @@ function poolInstance(pool: NodeRedisClient, name: string, unwritten: UnwrittenR
   };
 }
 
-function sentinelInstance(sentinel: NodeRedisClient, name: string, unwritten: UnwrittenRequests): Instance {
+function sentinelInstance(
+  sentinel: NodeRedisClient,
+  fallback: string,
+  unwritten: UnwrittenRequests,
+): InternalInstance {
   const transport = withdrawableTransport(sentinel, unwritten);
   const evaluate = createEvaluate(transport);
+  const master = sentinelOptionsOf(sentinel)?.name;
+  const name = master === undefined ? fallback : `sentinel:${master}`;
   if (!lendsClients(sentinel)) return { name, evaluate, weakness: 'hidden-reconnects' };
   const evaluateOnFormerMaster = createEvaluateOnFormerMaster(watchOf(sentinel), transport, () =>
     withSingleClient(sentinel, async (client: PlainClient) => ({
@@ -220,12 +193,13 @@ function sentinelInstance(sentinel: NodeRedisClient, name: string, unwritten: Un
   };
 }
 
-function clusterInstance(cluster: Cluster, name: string, unwritten: UnwrittenRequests): Instance {
+function clusterInstance(cluster: Cluster, name: string, unwritten: UnwrittenRequests): InternalInstance {
   const transport = withdrawableTransport(cluster, unwritten);
   // Version 4 has no key prefix, so a channel's name on the server is the name that it is given.
   const nameOf = isVersion4(cluster) ? async (channel: string) => channel : channelPrefixerOf(transport);
+  const [root] = optionsOf(cluster)?.rootNodes ?? [];
   return {
-    name,
+    name: nameCluster(root?.url ?? root?.socket) ?? name,
     isCluster: true,
     host: () => cluster.masters?.[0]?.host,
     evaluate: createEvaluate(transport),
@@ -234,7 +208,7 @@ function clusterInstance(cluster: Cluster, name: string, unwritten: UnwrittenReq
 }
 
 /** Returns the methods that use one of the connections of a pool or a Sentinel client. */
-function borrowingMethodsOf(owner: NodeRedisClient, transport: Transport): Partial<Instance> {
+function borrowingMethodsOf(owner: NodeRedisClient, transport: Transport): Partial<InternalInstance> {
   return {
     evaluateOnDisk: borrowingEvaluateOnDisk(owner, transport),
     syncedRun: () =>
@@ -246,64 +220,6 @@ function borrowingMethodsOf(owner: NodeRedisClient, transport: Transport): Parti
   };
 }
 
-/**
- * Sends a script and its WAITAOF on one of the connections of a pool or a Sentinel client.
- * @param others the transport of the locks' other scripts
- */
-function borrowingEvaluateOnDisk(owner: NodeRedisClient, others: Transport): EvaluateOnDisk {
-  const onBorrow = createReconnectWatcher(owner);
-  const { borrow, isWrapped } = nodeRedisTransport(owner, { onBorrow });
-  if (borrow !== undefined && !isWrapped?.('EVALSHA')) return evaluateOnBorrowed(borrow);
-  // A wrapper would pick its own connection, so the script is sent as a raw command. That
-  // skips any key prefix or rewriting, so the server is asked for the keys' names, until they turn out to be unchanged.
-  const evaluateRaw = evaluateOnBorrowed((use) =>
-    withSingleClient(unwrapView(owner), (client: PlainClient) => {
-      onBorrow(unwrapView(client));
-      const { connectionFor } = nodeRedisTransport(client);
-      return use(
-        rawTransport((args) => client.sendCommand([...args]), connectionFor),
-        client,
-      );
-    }),
-  );
-  let keepsKeys = false;
-  return async (script, keys, args, wait) => {
-    const serverKeys = keepsKeys ? keys : await fetchServerKeys(others, keys);
-    keepsKeys = serverKeys.every((key, index) => key === keys[index]);
-    return evaluateRaw(script, serverKeys, args, wait);
-  };
-}
-
-function evaluateOnBorrowed(borrow: NonNullable<Transport['borrow']>): EvaluateOnDisk {
-  const methodsByClient = new WeakMap<object, EvaluateOnDisk>();
-  return (...call) =>
-    new Promise((resolve, reject) => {
-      borrow((transport, client) => {
-        const method = methodsByClient.get(client) ?? evaluateOnDiskOf(client as PlainClient, transport);
-        methodsByClient.set(client, method);
-        // A Sentinel client must not see the error, or it would repeat the call on a connection that hasn't made the write.
-        return method(...call).then(resolve, reject);
-      }).catch(reject);
-    });
-}
-
-function evaluateOnDiskOf(client: PlainClient, transport: Transport, send?: Send): EvaluateOnDisk {
-  return createEvaluateOnDisk({
-    withConnection: withSingleConnection({
-      evaluate: createEvaluate(transport),
-      send: createSend(client, send),
-    }),
-    onLost: (callback) => {
-      for (const event of ['reconnecting', 'end']) addSharedListener(client, event, callback);
-    },
-    countHandoffs: countNodeRedisHandoffs,
-  });
-}
-
-function createSend(client: PlainClient, send: Send = (args) => client.sendCommand([...args])): Send {
-  return guardDirectCommands(unwrapView(client), send, (signal) => openProbeConnection(client, signal));
-}
-
 function channelPrefixerOf(transport: Transport): (channel: string) => Promise<string> {
   return createChannelPrefixer((key) => fetchServerKey(transport, key));
 }
@@ -311,32 +227,4 @@ function channelPrefixerOf(transport: Transport): (channel: string) => Promise<s
 /** Recognises the result of `legacy()`, which has upper-case command methods but isn't an event emitter. */
 function isLegacyCallbackApi(client: object): boolean {
   return hasMethod(client, 'EVALSHA') && !hasMethod(client, 'on') && !hasMethod(client, 'withCommandOptions');
-}
-
-/** Only the single clients inside a pool, a Sentinel client or a cluster reveal their server. */
-function locate(client: NodeRedisClient): ServerLocation | undefined {
-  const single = (watchOf(client).borrowedClient ?? client) as PlainClient;
-  if (single.options === undefined) return undefined;
-  const { socket, database = 0 } = single.options;
-  return {
-    address: addressOf(single),
-    isTls: socket?.tls === true,
-    database,
-    keyPrefix: keyPrefixOf(client),
-  };
-}
-
-function findHost(client: PlainClient): string | undefined {
-  return client.options?.socket?.path === undefined ? addressOf(client)?.replace(/:\d+$/, '') : 'localhost';
-}
-
-function addressOf({ options }: PlainClient): string | undefined {
-  if (options === undefined) return undefined;
-  const { socket, url } = options;
-  if (socket?.path !== undefined) return socket.path;
-  if (url !== undefined && URL.canParse(url)) {
-    const { hostname, port } = new URL(url);
-    return `${hostname || 'localhost'}:${port || DEFAULT_PORT}`;
-  }
-  return `${socket?.host ?? 'localhost'}:${socket?.port ?? DEFAULT_PORT}`;
 }

@@ -3,9 +3,9 @@
  * checks what it finds, and says what happens without it.
  */
 import { tryOrUndefined } from '../../base/error.ts';
-import { hasLibraryMethod } from '../transport/stock-method.ts';
 import { hasMethod } from '../transport/has-method.ts';
 import type { Operand } from '../transport/sender.ts';
+import { hasLibraryMethod } from '../transport/stock-method.ts';
 import { findBoundClient, readIfStable } from '../transport/wrapper.ts';
 import { isPool, isSentinel, isSentinelLease, isVersion4 } from './kind.ts';
 

@@ -12,7 +12,7 @@ function install(host: object): () => void {
 
 it("a World's host replaces only the methods that it has", () => {
   const host = resolveHost(
-    Object.assign(new ManualWorld(), { [HOST_KEY]: { listNewServerFlags: () => ['is_local'] } }),
+    Object.assign(new ManualWorld(), { [HOST_KEY]: { listNewServerFlags: () => ['is_local'] as const } }),
   );
   expect([host.listNewServerFlags('cache'), host.runCheck(() => 1)]).toEqual([['is_local'], 1]);
 });

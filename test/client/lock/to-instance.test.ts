@@ -1,7 +1,7 @@
 /** Every client adapter on the embedded engine: called directly, over the in-process connection, and over TCP. */
-import { Redis } from 'ioredis';
+import { Cluster, Redis } from 'ioredis';
 import { Redis as Redis5 } from 'ioredis5';
-import { createClient } from 'redis';
+import { createClient, createCluster, createSentinel } from 'redis';
 import { describe, expect, it } from 'vitest';
 import { type LockClient, toInstance } from '../../../src/client/lock/to-instance.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
@@ -131,6 +131,26 @@ describe('adapting a client to an Instance', () => {
     ]);
     expect(names(masterAt(1))).toEqual(['sentinel:mymaster']);
     expect(() => names(masterAt(1), masterAt(1))).toThrow('is listed twice');
+  });
+
+  it("names node-redis's Sentinel clients after their master, and tells groups with the same name apart", () => {
+    const masterAt = (port: number) =>
+      createSentinel({ name: 'main', sentinelRootNodes: [{ host: 'a', port }] });
+    expect(new Redlock([masterAt(1)]).instances).toEqual(['sentinel:main']);
+    expect(new Redlock([masterAt(1), masterAt(2)]).instances).toEqual([
+      'sentinel:main (a:1)',
+      'sentinel:main (a:2)',
+    ]);
+  });
+
+  it.each<[string, () => LockClient]>([
+    ['cluster:a:7000', () => new Cluster([{ host: 'a', port: 7000 }], { lazyConnect: true })],
+    ['cluster:a:7000', () => new Cluster(['a:7000'], { lazyConnect: true })],
+    ['cluster:localhost:7000', () => new Cluster([7000], { lazyConnect: true })],
+    ['cluster:a:6379', () => createCluster({ rootNodes: [{ url: 'redis://user:secret@a' }] })],
+    ['cluster:a:7000', () => createCluster({ rootNodes: [{ socket: { host: 'a', port: 7000 } }] })],
+  ])('names a cluster %s, after its first node', (name, create) => {
+    expect(toInstance(create(), 'x').name).toBe(name);
   });
 
   it('rejects a callback-only client, and says what to pass instead', () => {

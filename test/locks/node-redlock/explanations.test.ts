@@ -1,6 +1,6 @@
 /** Wherever `tidelock/redlock` gives a reason or a warning, so does the drop-in, as a `cause` or a warning. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { Instance } from '../../../src/client/instance.ts';
+import type { InternalInstance } from '../../../src/client/internal-instance.ts';
 import { walkCauseChain } from '../../../src/locks/redlock/failure/cause-chain.ts';
 import DropIn, { type ExecutionError, type Settings } from '../../../src/node-redlock.ts';
 import { Redlock } from '../../../src/redlock.ts';
@@ -8,7 +8,7 @@ import { dropInFixture } from '../../support/redlock/drop-in.ts';
 import { advanceTime } from '../../support/redlock/quorum.ts';
 
 type Fixture = ReturnType<typeof dropInFixture>;
-type Wrap = (instance: Instance) => Instance;
+type Wrap = (instance: InternalInstance) => InternalInstance;
 
 /** The calls that both APIs have. `key` is where the API stores the lock `a`. */
 interface Api {
@@ -257,7 +257,7 @@ describe('the drop-in', () => {
 
   it.each([{ db: 2 }, { db: 20 }, { database: 2 }])('demands db for a client with %j', async (options) => {
     const { pod, everywhere } = dropInFixture();
-    const inDatabase: Wrap = (instance) => ({ ...instance, options }) as Instance;
+    const inDatabase: Wrap = (instance) => ({ ...instance, options }) as InternalInstance;
     await expect(pod({}, inDatabase).acquire(['a'], TTL_MS)).rejects.toThrow(
       /needs the setting db.*db: 'client'.*db: 0/,
     );

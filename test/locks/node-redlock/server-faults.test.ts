@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { Cluster, Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Instance } from '../../../src/client/instance.ts';
+import type { InternalInstance } from '../../../src/client/internal-instance.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import Redlock, { ExecutionError, Lock } from '../../../src/node-redlock.ts';
 import { dropInFixture } from '../../support/redlock/drop-in.ts';
@@ -94,7 +94,7 @@ describe('behind a proxy that chooses the shard by the first key', () => {
 
   function proxied(shards: number) {
     const { trueClock, nodes } = dropInFixture(shards);
-    const proxy: Instance = {
+    const proxy: InternalInstance = {
       name: 'proxy',
       isEngine: true,
       evaluate: (script, keys, ...rest) =>
@@ -244,7 +244,7 @@ it('clients with different key prefixes each keep their own, unless one of them 
 
 it('using() resolves if its release ran twice, because the client resent it after a reconnect', async () => {
   const { node, pod } = dropInFixture();
-  const resending = (instance: Instance): Instance => ({
+  const resending = (instance: InternalInstance): InternalInstance => ({
     ...instance,
     evaluate: (script, ...rest) => {
       if (script.name === 'unlock') {

@@ -1,6 +1,6 @@
 /** One Redis with default options: what happens to locks when it loses data. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Instance } from '../../../src/client/instance.ts';
+import type { InternalInstance } from '../../../src/client/internal-instance.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { tokenFromClock } from '../../../src/locks/redlock/core/token-clock.ts';
 import { type Lock, LockLost, LockUnavailable, Redlock } from '../../../src/redlock.ts';
@@ -36,7 +36,8 @@ const DATA_LOSSES: readonly (readonly [string, (node: Node) => () => void])[] = 
 ];
 
 /** An instance whose client reports no reconnects. */
-const withoutReconnectEvents = ({ onReconnect: _, ...instance }: Instance): Instance => instance;
+const withoutReconnectEvents = ({ onReconnect: _, ...instance }: InternalInstance): InternalInstance =>
+  instance;
 
 describe.each(DATA_LOSSES)('after %s', (_, prepare) => {
   // Only an empty server causes this, and only if a caller meets its grace period.
@@ -107,7 +108,7 @@ describe.each(DATA_LOSSES)('after %s', (_, prepare) => {
 
   it('a holder that is unreachable during the whole grace period loses its lock to a caller with a larger token', async () => {
     let isCutOff = false;
-    const cutOff = (instance: Instance): Instance => ({
+    const cutOff = (instance: InternalInstance): InternalInstance => ({
       name: instance.name,
       isEngine: true,
       evaluate: (...call) => (isCutOff ? Promise.reject(new Error('ETIMEDOUT')) : instance.evaluate(...call)),
@@ -278,7 +279,7 @@ describe('clients with different values of maxTtlMs', () => {
     const { trueClock, nodes, node, pod } = serviceFixture(3);
     const long = { maxTtlMs: 60_000, spareAfterMs: 0 };
     const refused = new Set<string>();
-    const overOwnLink = (instance: Instance): Instance => ({
+    const overOwnLink = (instance: InternalInstance): InternalInstance => ({
       ...withoutReconnectEvents(instance),
       evaluate: (...call) =>
         refused.has(instance.name) ? Promise.reject(new Error('ECONNREFUSED')) : instance.evaluate(...call),

@@ -1,6 +1,6 @@
 /** Wherever the locks call the application's code, a throw may fail that call, but must leave the locks usable. */
 import { expect, it, vi } from 'vitest';
-import type { Instance } from '../../../src/client/instance.ts';
+import type { InternalInstance } from '../../../src/client/internal-instance.ts';
 import { DEFAULT_LIMITS } from '../../../src/locks/redlock/instance/limit.ts';
 import { QuorumLocks } from '../../../src/locks/redlock/wiring/quorum-locks.ts';
 import DropIn from '../../../src/node-redlock.ts';
@@ -19,7 +19,7 @@ const HOOKS = [
   ]),
 ];
 
-function hookInstance(instance: Instance, call: (hook: string) => undefined): Instance {
+function hookInstance(instance: InternalInstance, call: (hook: string) => undefined): InternalInstance {
   return {
     ...instance,
     evaluate: (...args) => call('evaluate') ?? instance.evaluate(...args),

@@ -1,6 +1,7 @@
 /** Connects a lock client to an engine over a simulated network, which can fail in the ways that hold up waiters. */
 import { connectionWatchOf } from '../../../src/client/connection-watch.ts';
 import type { Instance } from '../../../src/client/instance.ts';
+import type { InternalInstance } from '../../../src/client/internal-instance.ts';
 import { toInstance } from '../../../src/client/lock/to-instance.ts';
 import { subscriptionMethodsOf } from '../../../src/client/subscriber.ts';
 import type { Node, TrueClock } from './quorum.ts';
@@ -10,7 +11,7 @@ import type { Node, TrueClock } from './quorum.ts';
  * that would tell the subscriber that the requests have moved.
  */
 export class NetworkLink {
-  readonly instance: Instance;
+  readonly instance: InternalInstance;
   /** While this is set, pub/sub messages are lost silently. */
   dropsMessages = false;
   /** While this is set, requests run, but fail before their replies arrive. */

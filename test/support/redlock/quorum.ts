@@ -6,7 +6,8 @@
 import { manualClock } from '../../../src/base/clock/create-clock.ts';
 import type { ClockWorld, ManualClockWithFaults } from '../../../src/base/clock/manual-clock.ts';
 import type { Timer, World } from '../../../src/base/world.ts';
-import type { Instance, Script } from '../../../src/client/instance.ts';
+import type { Script } from '../../../src/client/instance.ts';
+import type { InternalInstance } from '../../../src/client/internal-instance.ts';
 import { toInstance } from '../../../src/client/lock/to-instance.ts';
 import type { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { RestartOptions } from '../../../src/embedded/engine/fault-option.ts';
@@ -86,7 +87,7 @@ export function nameOf({ name }: Script): string {
 export class Node {
   readonly engine: Engine;
   readonly world: DriftingWorld;
-  readonly instance: Instance;
+  readonly instance: InternalInstance;
   /** The names of the scripts that have arrived, in order. */
   readonly receivedScriptNames: string[] = [];
   linkBehaviour: (script: string) => LinkBehaviour = () => ({});
@@ -184,7 +185,7 @@ export function quorumFixture(instances: number, seed = 1): QuorumFixture {
 export function serviceFixture(instances = 1) {
   const { trueClock, nodes } = quorumFixture(instances);
   const world = new DriftingWorld(trueClock);
-  const pod = (options: RedlockOptions = {}, wrap = (instance: Instance) => instance) =>
+  const pod = (options: RedlockOptions = {}, wrap = (instance: InternalInstance) => instance) =>
     new Redlock(
       nodes.map(({ instance }) => wrap(instance)),
       { world, ...options },
@@ -194,7 +195,11 @@ export function serviceFixture(instances = 1) {
 }
 
 /** Wraps an instance so that its pub/sub messages arrive late. */
-export function withDelayedMessages(instance: Instance, trueClock: TrueClock, lagMs: () => number): Instance {
+export function withDelayedMessages(
+  instance: InternalInstance,
+  trueClock: TrueClock,
+  lagMs: () => number,
+): InternalInstance {
   const { subscribe } = instance;
   return {
     ...instance,

@@ -4,7 +4,7 @@
  */
 import { OwnTimeline } from '../../../src/base/clock/timeline.ts';
 import { ManualWorld, type World } from '../../../src/base/world.ts';
-import type { Instance } from '../../../src/client/instance.ts';
+import type { InternalInstance } from '../../../src/client/internal-instance.ts';
 import { toInstance } from '../../../src/client/lock/to-instance.ts';
 import type { Engine } from '../../../src/embedded/engine/engine.ts';
 import { createCachingEngine } from '../compile-cache.ts';
@@ -60,7 +60,7 @@ export class Network {
   }
 
   /** Connects another client, which is next to one server, and at a random distance from each of the others. */
-  connect(): readonly Instance[] {
+  connect(): readonly InternalInstance[] {
     const [nearMs, farMs] = this.#distance;
     const zone = this.links.length % this.engines.length;
     const links = this.engines.map((engine, server) => {
@@ -93,7 +93,7 @@ export class Network {
 
 /** A connection that keeps its messages in order. As in ioredis, requests wait while it is refused, and are then resent. */
 export class Link {
-  readonly instance: Instance;
+  readonly instance: InternalInstance;
   readonly #network: Network;
   readonly #roundTripMs: number;
   readonly #unanswered = new Set<() => void>();
@@ -104,11 +104,11 @@ export class Link {
   #connectionCount = 0;
   #hasQuit = false;
 
-  constructor(network: Network, server: Instance, roundTripMs: number) {
+  constructor(network: Network, server: InternalInstance, roundTripMs: number) {
     this.#network = network;
     this.#roundTripMs = roundTripMs;
     const connectionError = () => (this.#state === 'refused' ? new Error('connect ECONNREFUSED') : undefined);
-    const instance: Instance = {
+    const instance: InternalInstance = {
       name: server.name,
       isEngine: true,
       connectionError,
@@ -186,9 +186,9 @@ export class Link {
 /** A server that takes `keyMs` for each key of a call. */
 export function startBusyServer(keyMs: number) {
   const network = new Network(1, [1, 1], 1);
-  const [direct] = network.connect() as [Instance];
+  const [direct] = network.connect() as [InternalInstance];
   const traffic = { keys: 0, idleAtMs: 0 };
-  const instance: Instance = {
+  const instance: InternalInstance = {
     ...direct,
     evaluate: async (script, keys, args, signal) => {
       traffic.keys += keys.length;

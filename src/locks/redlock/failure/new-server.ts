@@ -1,13 +1,13 @@
 /** Builds the advice for the first wait on a server without lock data, with the command that ends it. */
 
 import { quoteShellWord } from '../../../base/shell-word.ts';
-import type { Instance, ServerLocation } from '../../../client/instance.ts';
+import type { InternalInstance, ServerLocation } from '../../../client/internal-instance.ts';
 import type { KeyLayout } from '../message/key.ts';
 import type { RestartPolicy } from '../message/restart-policy.ts';
 import type { Verdict } from './verdict.ts';
 
 export interface ServerSetup {
-  readonly batchers: readonly { readonly instance: Instance; readonly hasSeenDataLoss: boolean }[];
+  readonly batchers: readonly { readonly instance: InternalInstance; readonly hasSeenDataLoss: boolean }[];
   readonly settings: { readonly prefix: string };
   readonly profile: { readonly layout: KeyLayout };
   readonly restartPolicy: Pick<RestartPolicy, 'quarantinesNewServers'>;

@@ -3,7 +3,7 @@
  * then periodically for as long as a lock or call depends on the server. The timer doesn't keep the process alive.
  */
 import type { Timer, World } from '../../../base/world.ts';
-import type { Instance } from '../../../client/instance.ts';
+import type { InternalInstance } from '../../../client/internal-instance.ts';
 import { MIN_PROBE_INTERVAL_MS } from '../../../client/server-probe.ts';
 
 /** Without new requests, the server is only probed at every third interval. */
@@ -17,7 +17,7 @@ export interface ProbeListeners {
 }
 
 export class ProbeSchedule {
-  readonly #instance: Instance;
+  readonly #instance: InternalInstance;
   readonly #world: World;
   readonly #isInUse: () => boolean;
   readonly #onReachable: () => void;
@@ -29,7 +29,7 @@ export class ProbeSchedule {
   #isClosed = false;
 
   constructor(
-    instance: Instance,
+    instance: InternalInstance,
     world: World,
     { isInUse = () => false, onReachable = () => {} }: ProbeListeners,
   ) {

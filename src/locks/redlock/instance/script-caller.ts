@@ -14,7 +14,7 @@ import { isError } from '../../../base/error.ts';
 import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import { redactArguments } from '../../../base/input/credentials.ts';
 import { isReadOnlyError } from '../../../client/classify-error.ts';
-import type { Instance } from '../../../client/instance.ts';
+import type { InternalInstance } from '../../../client/internal-instance.ts';
 import type { RestartCheck } from '../core/restart-check.ts';
 import { parseReplies, type ScriptReply } from '../message/answer.ts';
 import { type CallResult, evalScript } from '../message/call.ts';
@@ -47,7 +47,7 @@ export interface BatchCall {
 }
 
 export interface CallerCollaborators<Call> {
-  readonly instance: Instance;
+  readonly instance: InternalInstance;
   readonly restartCheck: RestartCheck;
   readonly records: RecordKeys;
   readonly health: ServerHealth;

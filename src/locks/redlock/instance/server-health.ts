@@ -8,7 +8,7 @@
  */
 import type { World } from '../../../base/world.ts';
 import { isKeyError } from '../../../client/classify-error.ts';
-import type { Instance } from '../../../client/instance.ts';
+import type { InternalInstance } from '../../../client/internal-instance.ts';
 import { isUnavailableVote, type Vote } from '../core/vote.ts';
 import type { SharedTimer, TimedOperation } from '../scheduling/shared-timer.ts';
 import { afterError, afterReply, afterTimeout, RESPONSIVE } from './responsiveness.ts';
@@ -36,7 +36,7 @@ export class ServerHealth implements TimedOperation {
   /** When the timed call times out. */
   dueAtMs = 0;
   timerLink: TimedOperation['timerLink'];
-  readonly #instance: Instance;
+  readonly #instance: InternalInstance;
   readonly #options: HealthOptions;
   readonly #progress: ServerProgress;
   readonly #onLateReply: (call: HealthSample) => void;
@@ -55,7 +55,7 @@ export class ServerHealth implements TimedOperation {
    */
   readonly #slotAskedAtMs = new Map<string, number>();
 
-  constructor(instance: Instance, options: HealthOptions, onLateReply: (call: HealthSample) => void) {
+  constructor(instance: InternalInstance, options: HealthOptions, onLateReply: (call: HealthSample) => void) {
     this.#onLateReply = onLateReply;
     this.#instance = instance;
     this.#options = options;

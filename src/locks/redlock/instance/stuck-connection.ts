@@ -5,7 +5,7 @@
 import type { Host } from '../../../base/host/host.ts';
 import type { World } from '../../../base/world.ts';
 import { isReadOnlyError, isTimeoutError } from '../../../client/classify-error.ts';
-import type { Instance } from '../../../client/instance.ts';
+import type { InternalInstance } from '../../../client/internal-instance.ts';
 import type { HealthSample } from './server-progress.ts';
 
 /** Longer than a stall that a default lock survives, and shorter than the default `waitMs`. */
@@ -31,12 +31,12 @@ export interface StuckOptions {
 }
 
 export class StuckConnection {
-  readonly #instance: Instance;
+  readonly #instance: InternalInstance;
   readonly #options: StuckOptions;
   #isOnReplica = false;
   #silence: Silence | undefined;
 
-  constructor(instance: Instance, options: StuckOptions) {
+  constructor(instance: InternalInstance, options: StuckOptions) {
     this.#instance = instance;
     this.#options = options;
   }

@@ -3,7 +3,8 @@
  * a reply without the call's tag.
  */
 import { isError } from '../../../base/error.ts';
-import type { Instance, Script } from '../../../client/instance.ts';
+import type { Script } from '../../../client/instance.ts';
+import type { InternalInstance } from '../../../client/internal-instance.ts';
 import { MismatchedReply } from '../../../client/mismatched-reply.ts';
 import { unexpectedReplyError } from './answer.ts';
 import { removeTag } from './reply-tag.ts';
@@ -19,7 +20,7 @@ export interface ScriptCall {
   readonly onDiskWithinMs?: number | undefined;
 }
 
-export interface CalledInstance extends Instance {
+export interface CalledInstance extends InternalInstance {
   /** Whether a reply has had its tag, which proves that the client is real and authenticated. Only for error messages. */
   hasRunScript?: boolean;
 }

@@ -26,7 +26,10 @@ import { areClientsReconnecting, type QuorumContext } from './quorum-context.ts'
 /** An unanswered request is resent after this many instance timeouts. The threshold then doubles each time. */
 const TIMEOUTS_BEFORE_FIRST_RESEND = 3;
 
-export type TimerCollaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'batchers' | 'sharedTimer' | 'onSilence'>;
+export type TimerCollaborators = Pick<
+  QuorumContext,
+  'settings' | 'quorum' | 'batchers' | 'sharedTimer' | 'onSilence'
+>;
 
 export interface TimerParams {
   readonly request: LeaseRequest;
@@ -142,7 +145,8 @@ export class RoundTimer implements TimedOperation {
     this.dueAtMs = settings.world.monotonicMs() + Math.min(timeoutMs, this.#remainingWaitMs());
     sharedTimer.add(this);
     const { claim, lease } = this.#runner.ballot;
-    if (this.#params.request.isAcquisition) this.#context.onSilence?.(claim.resources, lease.since.monotonicMs);
+    if (this.#params.request.isAcquisition)
+      this.#context.onSilence?.(claim.resources, lease.since.monotonicMs);
     // A copy would only wait behind the original, in a client that is reconnecting or at a busy server.
     if (areClientsReconnecting(this.#context) || this.#isBehindBurst()) return;
     if (++this.#timeoutCount < this.#resendAtTimeoutCount) return;

@@ -1,5 +1,5 @@
 /** Describes the instances' answers, for errors and telemetry. */
-import type { Instance } from '../../../client/instance.ts';
+import type { InternalInstance } from '../../../client/internal-instance.ts';
 import type { Round } from '../core/round.ts';
 import type { Vote } from '../core/vote.ts';
 import type { Verdict } from '../error.ts';
@@ -7,7 +7,7 @@ import type { Verdict } from '../error.ts';
 /**
  * Turns an instance's vote into a Verdict. If the instance failed or didn't reply, the connection's error is attached.
  */
-export function verdictOf(instance: Instance, vote: Vote | { readonly kind: 'unanswered' }): Verdict {
+export function verdictOf(instance: InternalInstance, vote: Vote | { readonly kind: 'unanswered' }): Verdict {
   const isMissing = vote.kind === 'timed-out' || vote.kind === 'down' || vote.kind === 'unanswered';
   const connectionError = isMissing ? instance.connectionError?.() : undefined;
   const verdict: Verdict = { instance: instance.name, ...vote };

@@ -9,13 +9,13 @@
 
 import type { Timer } from '../../../base/world.ts';
 import { blocksQuorum } from '../core/quorum.ts';
-import { toVerdicts } from '../voting/ask-quorum.ts';
 import type { Verdict } from '../error.ts';
 import { graceLeftMs } from '../failure/advice.ts';
 import { ageVerdicts } from '../failure/verdict.ts';
 import type { ResourceKeys } from '../message/key.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
 import { sleep, type Waker } from '../scheduling/sleep.ts';
+import { toVerdicts } from '../voting/ask-quorum.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 import { explainPrecaution, isPrecaution, logPause, logResumption } from './pause-log.ts';
 import { findPauseLimitMs, PAUSE_POLICIES } from './pause-policy.ts';
@@ -137,7 +137,11 @@ export class Pause implements Waker {
   }
 
   /** Records the replies to a call that too few servers could answer. */
-  recordOutage(call: Omit<PausedCall, 'options'>, verdicts: readonly Verdict[], askedAtMs = this.#nowMs()): void {
+  recordOutage(
+    call: Omit<PausedCall, 'options'>,
+    verdicts: readonly Verdict[],
+    askedAtMs = this.#nowMs(),
+  ): void {
     const [nowMs, leftMs] = [this.#nowMs(), graceLeftMs(verdicts, this.#context.quorum)];
     this.#skipIdleTime(askedAtMs, leftMs > 0);
     const period = (this.#current ??= {
@@ -166,7 +170,11 @@ export class Pause implements Waker {
         : undefined,
     );
     if (!blocksQuorum(sender.quorum, failures.filter(Boolean).length)) return;
-    this.recordOutage({ resources: keys.map(({ resource }) => resource), keys }, toVerdicts(sender, failures), askedAtMs);
+    this.recordOutage(
+      { resources: keys.map(({ resource }) => resource), keys },
+      toVerdicts(sender, failures),
+      askedAtMs,
+    );
   }
 
   /** Records that Redis has answered a call as usual. */

@@ -10,7 +10,7 @@ import type { ClockWorld, ManualClock } from '../../../base/clock/manual-clock.t
 import { describeValue } from '../../../base/input/option-value.ts';
 import { RealWorld, type Timer, type TimerOptions, type World } from '../../../base/world.ts';
 import { unwrapConnection } from '../../../client/engine/embedded-engine.ts';
-import type { Instance } from '../../../client/instance.ts';
+import type { InternalInstance } from '../../../client/internal-instance.ts';
 import { warnOfUnsyncedClock } from './environment.ts';
 
 interface EngineClockBaseline {
@@ -53,7 +53,11 @@ export function worldOfClock(clock: ManualClock | undefined): World | undefined 
  * so a reply that arrives without a change in that count has come from another. In a quorum, the other servers change
  * the count too, so the server is also asked for its run ID, once.
  */
-export function withClockCheck(instance: Instance, { world }: ManualClock, serverCount: number): Instance {
+export function withClockCheck(
+  instance: InternalInstance,
+  { world }: ManualClock,
+  serverCount: number,
+): InternalInstance {
   let needsRunId = serverCount > 1;
   return {
     ...instance,
@@ -79,7 +83,7 @@ export function withClockCheck(instance: Instance, { world }: ManualClock, serve
   };
 }
 
-async function checkRunId(instance: Instance, world: ClockWorld): Promise<void> {
+async function checkRunId(instance: InternalInstance, world: ClockWorld): Promise<void> {
   if (world.listRunIds === undefined || instance.info === undefined) return;
   // The server may restart before or after it replies.
   const before = world.listRunIds();

@@ -4,7 +4,7 @@
  * the Worker starts. Calls then compete through Redis, as those of different processes do.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { Instance } from '../../../client/instance.ts';
+import type { InternalInstance } from '../../../client/internal-instance.ts';
 import { type Quorum, quorumOf } from '../core/quorum.ts';
 import type { RedlockOptions } from '../option.ts';
 import type { CloseTerms } from '../shutdown/shutdown.ts';
@@ -18,7 +18,7 @@ import { QuorumLocks } from './quorum-locks.ts';
 const MAX_REMEMBERED_CALLS = 256;
 
 export class PerCallLocks {
-  readonly #instances: readonly Instance[];
+  readonly #instances: readonly InternalInstance[];
   readonly #options: RedlockOptions;
   /** A call inside a callback belongs to the same request, and may have to re-enter the callback's lock. */
   readonly #enclosing = new AsyncLocalStorage<QuorumLocks>();
@@ -38,7 +38,7 @@ export class PerCallLocks {
   /** Set once `close` has been called. */
   #closeOptions: CloseTerms | undefined;
 
-  constructor(instances: readonly Instance[], options: RedlockOptions) {
+  constructor(instances: readonly InternalInstance[], options: RedlockOptions) {
     this.#instances = instances;
     this.#options = options;
   }

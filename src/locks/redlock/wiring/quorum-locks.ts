@@ -4,7 +4,7 @@
  */
 
 import { createPerProcess } from '../../../base/host/host.ts';
-import type { Instance } from '../../../client/instance.ts';
+import type { InternalInstance } from '../../../client/internal-instance.ts';
 import type { Lock } from '../api/lock.ts';
 import { type LockCallback, withLockScope } from '../call/callback.ts';
 import { LockCalls } from '../call/lock-calls.ts';
@@ -64,7 +64,7 @@ export class QuorumLocks {
    * @param parent the locks with which these share their counters, their reentrant locks and `close`
    */
   constructor(
-    instances: readonly Instance[],
+    instances: readonly InternalInstance[],
     options: RedlockOptions = {},
     without: Partial<Safeguards> = {},
     givenProfile: Partial<ApiProfile> = {},

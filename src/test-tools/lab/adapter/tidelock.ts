@@ -1,6 +1,5 @@
 /** The adapter for tidelock's own Redlock, which connects through the Instance interface. */
 
-import { WITHOUT_OVERLAP_CHECK } from '../../simulation/virtual-host.ts';
 import { type Optional, omitUndefined } from '../../../base/input/optional.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { Lock } from '../../../locks/redlock/api/lock.ts';
@@ -10,6 +9,7 @@ import { runOnce } from '../../../locks/redlock/job/run-once.ts';
 import type { LockOptions, RedlockOptions } from '../../../locks/redlock/option.ts';
 import type { Safeguards } from '../../../locks/redlock/voting/safeguards.ts';
 import { QuorumLocks } from '../../../locks/redlock/wiring/quorum-locks.ts';
+import { WITHOUT_OVERLAP_CHECK } from '../../simulation/virtual-host.ts';
 import type { AcquireRequest, LockKeyReader, LockLibrary, PortAdapter, PortContext } from './adapter.ts';
 
 /** Options for {@link tidelockAdapter}. */

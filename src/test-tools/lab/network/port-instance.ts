@@ -3,7 +3,8 @@
  * `level: 'port'`, which simulates the network without sockets or real Redis clients.
  */
 import { engineInstance } from '../../../client/engine/adapter.ts';
-import type { Instance, Script, Unsubscribe } from '../../../client/instance.ts';
+import type { Script, Unsubscribe } from '../../../client/instance.ts';
+import type { InternalInstance } from '../../../client/internal-instance.ts';
 import { findTag, removeTag } from '../../../locks/redlock/message/reply-tag.ts';
 import { recordOwners, replaceValuesWithOwners } from '../history/lock-value.ts';
 import type { SendingCall } from '../history/recorder.ts';
@@ -22,7 +23,7 @@ interface Subscription {
   isCancelled: boolean;
 }
 
-export class PortInstance implements Instance {
+export class PortInstance implements InternalInstance {
   readonly name: string;
   readonly showsResends = () => true;
   readonly #connection: PortConnection;

@@ -3,13 +3,13 @@
  * a time and runs until it has nothing left to do.
  */
 
-import { OverlapCheck } from '../../../../src/locks/redlock/voting/overlap-check.ts';
 import { HOST_KEY } from '../../../../src/base/host/host.ts';
 import type { Timer, World } from '../../../../src/base/world.ts';
 import { slotOf } from '../../../../src/client/hash-slot.ts';
-import type { Instance } from '../../../../src/client/instance.ts';
+import type { InternalInstance } from '../../../../src/client/internal-instance.ts';
 import { createEvaluateOnDisk, withSingleConnection } from '../../../../src/client/wait-aof.ts';
 import { FAILOVER_OVERLAP_MS } from '../../../../src/locks/redlock/core/restart-check.ts';
+import { OverlapCheck } from '../../../../src/locks/redlock/voting/overlap-check.ts';
 import type { Safeguards } from '../../../../src/locks/redlock/voting/safeguards.ts';
 import type { RedlockOptions } from '../../../../src/redlock.ts';
 import { MACHINE_HOST } from '../../../../src/test-tools/lab/world/machine.ts';
@@ -172,7 +172,7 @@ export class RunningProcess {
   }
 
   /** Sends the requests of siblings past the monitor, which only knows the process's own options. */
-  #withSiblings(monitored: Instance, plain: Instance): Instance {
+  #withSiblings(monitored: InternalInstance, plain: InternalInstance): InternalInstance {
     return {
       ...monitored,
       onReconnect: (listener) => (this.#isUsingSibling ? plain : monitored).onReconnect?.(listener),
@@ -301,8 +301,8 @@ export class RunningProcess {
     };
   }
 
-  #instance(server: number): Instance {
-    const evaluate: Instance['evaluate'] = (script, keys, args, signal) => {
+  #instance(server: number): InternalInstance {
+    const evaluate: InternalInstance['evaluate'] = (script, keys, args, signal) => {
       const isSibling = this.#isSibling.get(signal) === true;
       const isTagged = takesTag(script);
       const encode = (reply: unknown) => (isTagged ? tagReply(args, reply) : reply);

@@ -1,6 +1,6 @@
 /** The pause on the master that a Sentinel client has left (lua/locks/retire.lua). */
 import { expect, it } from 'vitest';
-import type { Instance } from '../../../../src/client/instance.ts';
+import type { InternalInstance } from '../../../../src/client/internal-instance.ts';
 import { Redlock } from '../../../../src/redlock.ts';
 import { advanceUntilSettled, flushPending, serviceFixture } from '../../../support/redlock/quorum.ts';
 
@@ -8,7 +8,7 @@ import { advanceUntilSettled, flushPending, serviceFixture } from '../../../supp
 async function leaveOldMasterAfter(delayMs: number) {
   const { trueClock, nodes } = serviceFixture(2);
   const [oldMaster, newMaster] = [nodes[0]!, nodes[1]!];
-  const locksOn = (instance: Instance) => new Redlock([instance], { world: newMaster.world });
+  const locksOn = (instance: InternalInstance) => new Redlock([instance], { world: newMaster.world });
   const [staying, moved] = [locksOn(oldMaster.instance), locksOn(newMaster.instance)];
   for (const locks of [staying, moved]) await locks.using('job', () => {});
   await newMaster.engine.failover();

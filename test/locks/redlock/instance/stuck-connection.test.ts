@@ -1,13 +1,13 @@
 import { expect, it, vi } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
-import type { Instance } from '../../../../src/client/instance.ts';
+import type { InternalInstance } from '../../../../src/client/internal-instance.ts';
 import { StuckConnection } from '../../../../src/locks/redlock/instance/stuck-connection.ts';
 import { resolveHost } from '../../../../src/locks/redlock/wiring/host.ts';
 
 const TIMEOUT = new Error('Command timed out');
 const callOf = (record: string) => ({ record, requestedAtMs: 0, batch: [] });
 
-function setUp(more: Partial<Instance> = {}) {
+function setUp(more: Partial<InternalInstance> = {}) {
   const [world, warnOnce] = [new ManualWorld(), vi.fn()];
   const remedies = { replica: 'Leave the replica', silence: 'Reconnect' };
   const instance = { name: 'cache:6379', evaluate: () => {}, remedies, ...more };
@@ -46,15 +46,15 @@ it('timeouts that have stopped are forgotten', () => {
   expect(stuck.describe()).toBeUndefined();
 });
 
-it.each<Partial<Instance>>([{ isReconnecting: () => true }, { connectionError: () => new Error('refused') }])(
-  "a client that knows of its outage isn't stuck (%#)",
-  (state) => {
-    const { world, stuck } = setUp(state);
-    stuck.onLateReply(callOf('a'));
-    world.advance(60_000);
-    expect(stuck.describe()).toBeUndefined();
-  },
-);
+it.each<Partial<InternalInstance>>([
+  { isReconnecting: () => true },
+  { connectionError: () => new Error('refused') },
+])("a client that knows of its outage isn't stuck (%#)", (state) => {
+  const { world, stuck } = setUp(state);
+  stuck.onLateReply(callOf('a'));
+  world.advance(60_000);
+  expect(stuck.describe()).toBeUndefined();
+});
 
 it('READONLY lasts until a call that a replica would refuse has succeeded', () => {
   const { stuck } = setUp();

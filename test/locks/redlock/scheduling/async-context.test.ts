@@ -31,7 +31,8 @@ function setUp() {
     record: (event: LockEvent) => void events.push([event, storage.getStore()]),
   };
   const createLocks = (options = {}) => {
-    const locks = new Redlock([{ name: 'one', evaluate, isEngine: true }], {
+    const instance = { name: 'one', evaluate, isEngine: true };
+    const locks = new Redlock([instance], {
       world,
       ttlMs: 1_000,
       ...options,

@@ -65,12 +65,12 @@ it('an outage and the grace period after it are one pause, whose end is announce
   expect(locks.counters.pausedMs).toEqual(about(15_000));
 });
 
-it('a server that stops answering is logged long before any call times out', async () => {
-  const { clock, engine, locks, use, lines } = await createService();
-  engine.stall();
-  const call = use('a').catch(() => {});
+it('a client that holds requests back without an error is logged long before any call times out', async () => {
+  const { clock, lines } = await createService();
+  const locks = new Redlock([{ name: 'cache', evaluate: () => new Promise(() => {}) }], { clock });
+  const call = locks.acquire('a').catch(() => {});
   await clock.advanceAsync(3_000);
-  expect(lines).toEqual([expect.stringMatching(/until Redis is back: Redis at \S+ doesn't answer\.$/)]);
+  expect(lines).toEqual([expect.stringContaining("until Redis is back: Redis at cache doesn't answer.")]);
   expect(locks.counters.pausedMs).toEqual(about(3_000));
   await clock.advanceUntil(call);
 });

@@ -2,7 +2,7 @@
 import { Redis } from 'ioredis';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { REDIRECTED_FLAG_KEY, SERVERS_KEY } from '../../../../src/base/clock/test-servers.ts';
-import type { Instance } from '../../../../src/client/instance.ts';
+import type { InternalInstance } from '../../../../src/client/internal-instance.ts';
 import { toInstance } from '../../../../src/client/lock/to-instance.ts';
 import { Engine, manualClock } from '../../../../src/index.ts';
 import DropIn from '../../../../src/node-redlock.ts';
@@ -20,7 +20,7 @@ const PLAYWRIGHT = { TEST_WORKER_INDEX: '0', TEST_PARALLEL_INDEX: '0' };
 /** Makes an engine look like a Redis on this host. */
 const at =
   (host: string) =>
-  ({ isEngine: _, ...instance }: Instance): Instance => ({ ...instance, host: () => host });
+  ({ isEngine: _, ...instance }: InternalInstance): InternalInstance => ({ ...instance, host: () => host });
 const remote = at('redis.internal');
 
 function stubEnvironment(variables: Readonly<Record<string, string>>): void {

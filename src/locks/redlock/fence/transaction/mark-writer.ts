@@ -121,8 +121,7 @@ export class MarkWriter<Tx> {
     if (foreign.length === 0) return found;
 
     // If the lock is still held now, the marks that were there before can't be a later holder's.
-    if (!(await holder.confirm()))
-      throw createStaleToken(holder, foreign[0]!.resource);
+    if (!(await holder.confirm())) throw createStaleToken(holder, foreign[0]!.resource);
     const marks = await upsert(foreign.map(({ entry }) => entry));
     const refused = marks.find(isForeign);
     if (refused !== undefined) throw createStaleToken(holder, refused.resource);

@@ -1,8 +1,8 @@
 /** Bun's own client runs in test/package/runtimes.test.ts, and in the table of lock setups. */
 import { expect, it } from 'vitest';
-import { bunInstance } from '../../src/client/bun.ts';
-import { loadScripts } from '../../src/locks/redlock/script/scripts.ts';
-import { until } from '../support/until.ts';
+import { bunInstance } from '../../../src/client/bun/adapter.ts';
+import { loadScripts } from '../../../src/locks/redlock/script/scripts.ts';
+import { until } from '../../support/until.ts';
 
 it('rejects a command that Bun leaves unanswered when its connection is discarded', async () => {
   const sent: string[] = [];

@@ -1,0 +1,44 @@
+/** Redis 8 counts the bytes of an atomic slot migration as replication, although the importing node has never been a replica. */
+import { Cluster } from 'ioredis';
+import { expect, it, onTestFinished } from 'vitest';
+import { slotOf } from '../../../../src/client/hash-slot.ts';
+import { Redlock } from '../../../../src/redlock.ts';
+import { findOnPath } from '../../../support/installed.ts';
+import { freePort } from '../../../support/redis/guarded-server.ts';
+import { RedisProcess } from '../../../support/redis/redis-process.ts';
+import { until } from '../../../support/until.ts';
+
+const HOST = '127.0.0.1';
+
+async function startNode() {
+  const bus = String(await freePort());
+  const server = await RedisProcess.start(
+    ['--cluster-enabled', 'yes', '--cluster-port', bus],
+    'redis-server-8.8',
+  );
+  onTestFinished(() => server.stop());
+  return { server, bus };
+}
+
+it.skipIf(findOnPath('redis-server-8.8') === undefined)(
+  'a node that has imported unused slots grants locks on them at once (needs redis-server-8.8)',
+  async () => {
+    const [source, added] = [await startNode(), await startNode()];
+    await source.server.call('CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
+    await added.server.call('CLUSTER', 'MEET', HOST, String(source.server.port), source.bus);
+    for (const { server } of [source, added])
+      await until('the cluster to form', async () =>
+        /state:ok.*known_nodes:2/s.test(await server.call('CLUSTER', 'INFO')),
+      );
+    const cluster = new Cluster([{ host: HOST, port: source.server.port }]);
+    onTestFinished(() => cluster.disconnect());
+    const locks = new Redlock([cluster]);
+    await locks.using('{a}', () => {});
+
+    const slot = String(slotOf('{b}'));
+    await added.server.call('CLUSTER', 'MIGRATION', 'IMPORT', slot, slot);
+    await until('the slot to move', async () => (await source.server.call('GET', '{b}')).includes('MOVED'));
+    expect(await locks.using('{b}', { waitMs: 5_000 }, () => 'granted')).toBe('granted');
+    await locks.close();
+  },
+);
