@@ -97,30 +97,18 @@ describe.skipIf(!oracleAvailable)('wrapped clients (needs redis-server)', () => 
   });
 
   it.each(casesOf(ROWS.filter(({ library, isSentinel }) => library === 'ioredis' && !isSentinel)))(
-    'after a planned failover, %s of %s locks the same key on the new master, or warns',
+    'after a planned failover, %s of %s locks the same key on the new master through failoverClient',
     async (_, __, { row, wrap, prefix }) => {
       const [old, next] = await Promise.all([startServer(), startServer()]);
       const endpoint = await TcpProxy.startForPort(old.port);
       onTestFinished(() => endpoint.close());
       const { client } = await open(row, endpoint.port);
-      const options = { restart: 'nothing', waitMs: 20_000 } as const;
-      const [locks, plainLocks] = [createLocks(wrap(client), options), createLocks(client, options)];
+      const failoverClient = async () => wrap((await open(row, endpoint.port)).client);
+      const locks = createLocks(wrap(client), { restart: 'nothing', waitMs: 20_000, failoverClient });
       await locks.using('warm', () => {});
-      const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-      onTestFinished(() => warn.mockRestore());
       await old.call('REPLICAOF', '127.0.0.1', String(next.port));
       endpoint.target = next.port;
-      // This opens a connection to the new master, which a key-rewriting wrapper must not share.
-      await plainLocks.using('other', () => {});
-      const call = locks.using('job', () => next.keys('*lock:{job}'));
-      if (prefix !== '') {
-        await expect
-          .poll(() => warn.mock.calls)
-          .toMatchObject([[expect.stringContaining('rewrites keys'), { code: 'TIDELOCK_CLIENT' }]]);
-        client.disconnect(true);
-      }
-      expect(await call).toEqual([`${prefix}lock:{job}`]);
-      expect(warn).toHaveBeenCalledTimes(prefix === '' ? 0 : 1);
+      expect(await locks.using('job', () => next.keys('*lock:{job}'))).toEqual([`${prefix}lock:{job}`]);
     },
   );
 

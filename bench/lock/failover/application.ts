@@ -19,7 +19,7 @@ const WORK_MS = 50;
 const MEAN_INTERVAL_MS = 1_000;
 /** Two processes keep two permits 60% busy. */
 const PAYMENT_MS = 600;
-const LAST_RELEASE = new URL('../../../test/locks/redlock/released/0.17.0.mjs', import.meta.url);
+const LAST_RELEASE = new URL('../../../test/locks/redlock/released/0.18.0.mjs', import.meta.url);
 
 type Database = Pick<pg.Pool, 'query'>;
 /** Reads and works, and passes the write to `commit`. */
@@ -61,7 +61,10 @@ function withDefaults(locks: Redlock): Deposit {
   return (wallet, work) => locks.using(wallet, () => work((write) => write(pool)));
 }
 
-const CALLS: Record<string, (client: LockClient, prefix: string) => Deposit> = {
+const CALLS: Record<
+  string,
+  (client: LockClient, prefix: string, open: () => Promise<LockClient>) => Deposit
+> = {
   'default options': (client, prefix) => withDefaults(new Redlock([client], { prefix })),
   // After a pause, the calls that waited for their own seats all reach the semaphore at once.
   'nested locks': (client, prefix) => {
@@ -73,9 +76,11 @@ const CALLS: Record<string, (client: LockClient, prefix: string) => Deposit> = {
         await withDefaults(locks)(wallet, work);
       });
   },
-  '0.17': (client, prefix) => withDefaults(new released.Redlock([client], { prefix })),
-  'fenced, without the pause': (client, prefix) => {
-    const [locks, fence] = [new Redlock([client], { prefix }), pgFence(pool)];
+  failoverClient: (client, prefix, failoverClient) =>
+    withDefaults(new Redlock([client], { prefix, failoverClient })),
+  '0.18': (client, prefix) => withDefaults(new released.Redlock([client], { prefix })),
+  'fenced, without the pause': (client, prefix, failoverClient) => {
+    const [locks, fence] = [new Redlock([client], { prefix, failoverClient }), pgFence(pool)];
     return (wallet, work) =>
       fence.using(locks, wallet, { skipGracePeriod: true }, (entry) =>
         work((write) => entry.transaction(write)),
@@ -121,7 +126,10 @@ for (const [calls, createDeposit] of Object.entries(CALLS))
     if (!connect || (calls === 'redis-semaphore' && library !== 'ioredis') || !service.match(pattern))
       continue;
     // A prefix has its own pause. On a cluster, each one costs a check of 16,384 slots, so the libraries share theirs.
-    services.set(service, createDeposit(await connect(), `${topology === 'cluster' ? calls : service}:`));
+    services.set(
+      service,
+      createDeposit(await connect(), `${topology === 'cluster' ? calls : service}:`, connect),
+    );
   }
 // The first lock waits for the new server.
 await Promise.all(

@@ -26,7 +26,7 @@ describe.skipIf(!oracleAvailable).each([{}, { permits: 1 }])(
     const connectNodeRedis = (create: unknown) => async (port: number) => {
       const client = (create as typeof createClient)({ socket: { port } }).on('error', () => {});
       await client.connect();
-      onTestFinished(() => client.destroy());
+      onTestFinished(() => void (client.isOpen && client.destroy()));
       return client;
     };
 
@@ -35,17 +35,19 @@ describe.skipIf(!oracleAvailable).each([{}, { permits: 1 }])(
       ['iovalkey', connectIoredis(Valkey)],
       ['node-redis', connectNodeRedis(createClient)],
       ['a node-redis pool', connectNodeRedis(createClientPool)],
-    ])('subscribes on the new master, with %s', async (_, connect) => {
+    ])('subscribes on the new master through failoverClient, with %s', async (_, connect) => {
       const [old, next] = (await startServers(2)) as [RedisProcess, RedisProcess];
       const endpoint = await TcpProxy.startForPort(old.port);
       onTestFinished(async () => void (await Promise.all([endpoint.close(), old.stop(), next.stop()])));
       const [oldAdmin, nextAdmin] = [connectIoredis(Redis)(old.port), connectIoredis(Redis)(next.port)];
       await new Redlock([oldAdmin], OPTIONS).acquire('job', kind);
       const held = await new Redlock([nextAdmin], OPTIONS).acquire('job', kind);
-      const locks = new Redlock([await connect(endpoint.port)], OPTIONS);
+      const failoverClient = () => connect(endpoint.port);
+      const locks = new Redlock([await failoverClient()], { ...OPTIONS, failoverClient });
       const waiting = locks.using('job', kind, () => 'served');
       await expect.poll(() => oldAdmin.pubsub('CHANNELS')).toHaveLength(1);
       endpoint.target = next.port;
+      await nextAdmin.set('lock:origin', String(await oldAdmin.get('lock:origin')));
       await oldAdmin.replicaof('127.0.0.1', next.port);
       await expect.poll(() => nextAdmin.pubsub('CHANNELS'), { timeout: 15_000 }).toHaveLength(1);
       await held.release();
