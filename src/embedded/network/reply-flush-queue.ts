@@ -50,8 +50,13 @@ export class ReplyFlushQueue {
 
   readonly #flushAtTurnEnd = (): void => {
     this.#isFlushScheduled = false;
-    if (this.#expectsMoreClients()) this.#scheduleFlush();
-    if (this.#acceptedCountAtLastTurn > 0 && this.#acceptedCountAtLastTurn < MAX_ACCEPTS_BEFORE_FLUSH) return;
+    // A turn without a new client ends the streak.
+    if (this.#acceptedCount === this.#acceptedCountAtLastTurn) this.#acceptedCount = 0;
+    this.#acceptedCountAtLastTurn = this.#acceptedCount;
+    if (this.#acceptedCount > 0) {
+      this.#scheduleFlush();
+      if (this.#acceptedCount < MAX_ACCEPTS_BEFORE_FLUSH) return;
+    }
     const waiting = this.#waitingConnections;
     if (waiting.length === 0) return;
     if (this.#groupCommit.shouldWaitForMore(waiting)) {
@@ -64,11 +69,4 @@ export class ReplyFlushQueue {
     this.#core.logSync.serversAboutToReplyCount--;
     for (const connection of waiting) connection.flush();
   };
-
-  /** Whether a client connected in this turn, so that more may be waiting. */
-  #expectsMoreClients(): boolean {
-    if (this.#acceptedCount === this.#acceptedCountAtLastTurn) this.#acceptedCount = 0;
-    this.#acceptedCountAtLastTurn = this.#acceptedCount;
-    return this.#acceptedCount > 0;
-  }
 }

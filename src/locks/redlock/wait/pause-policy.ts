@@ -8,7 +8,10 @@ import { isPrecaution } from './pause-log.ts';
 type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'restartPolicy'>;
 
 export interface PausePolicy {
-  /** `'grace and outage'` also covers an outage once the wait has begun, such as a reconnect in the middle of a failover. */
+  /**
+   * The first two only cover a grace period that will end in time. `'grace and outage'` uses up the whole time once the wait has begun,
+   * also for an outage such as a reconnect in the middle of a failover.
+   */
   readonly waitsOut: 'precaution' | 'grace' | 'grace and outage';
   /** The longest wait. For a precaution, the length of a grace period is added, so that it is waited out whatever `maxTtlMs` is. */
   readonly maxMs: number;
@@ -54,14 +57,14 @@ export class PauseBudget {
     return (this.#endsAtMs ?? Number.NEGATIVE_INFINITY) - this.#context.settings.world.monotonicMs();
   }
 
-  /** Whether the call waits after these replies of an outage or a grace period. It doesn't if it knows that the wait would be in vain. */
+  /** Whether the call waits after these replies of an outage or a grace period. */
   covers(verdicts: readonly Verdict[]): boolean {
     const { waitsOut } = this.#policy;
     const graceMs = pauseLeftMs(verdicts, this.#context.quorum);
     if (graceMs === 0) return waitsOut === 'grace and outage' && this.leftMs > 0;
     if (waitsOut === 'precaution' && !isPrecaution(verdicts)) return false;
     this.begin(verdicts);
-    return graceMs <= this.leftMs;
+    return waitsOut === 'grace and outage' ? this.leftMs > 0 : graceMs <= this.leftMs;
   }
 
   /** Starts the time, unless it is running. */

@@ -2,7 +2,7 @@
  * Detects a process that uses real time, real randomness or a real network: waiting for any of these creates an
  * asynchronous resource, which Node reports to async hooks.
  */
-import { AsyncLocalStorage, AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
+import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
 import { processSeed } from '../../../base/structs/hash-table/hash.ts';
 import {
   startManagingPromiseHooks,
@@ -63,26 +63,12 @@ function reportRealTimeUseOnce(
   onRealTimeUse(owner, kind);
 }
 
-/**
- * AsyncLocalStorage registers its own async hook on first use. If a timeout had already frozen Node's hook list (see
- * `activeWatches`), AsyncLocalStorage would stop working in the host application. Entering a store up front registers that
- * hook permanently.
- */
-let warmUpAsyncLocalStorage: AsyncLocalStorage<undefined> | undefined;
-
-function registerAsyncLocalStorageHook(): void {
-  if (warmUpAsyncLocalStorage !== undefined) return;
-  warmUpAsyncLocalStorage = new AsyncLocalStorage();
-  warmUpAsyncLocalStorage.enterWith(undefined);
-}
-
 /** Watches every turn of a timeline until the returned function is called. */
 export function watchForRealTime(timeline: Timeline, onRealTimeUse: RealTimeListener): () => void {
   const watch: RealTimeWatch = { timeline, onRealTimeUse, reportedRealTimeUses: new Set() };
   // A server would otherwise draw this seed during a turn, when one of its hash tables first grows.
   processSeed();
   activeWatches.add(watch);
-  registerAsyncLocalStorageHook();
   realTimeAsyncHook.enable();
   startManagingPromiseHooks();
   return () => {

@@ -11,6 +11,8 @@ import type { LeaseRequest } from '../../../../src/locks/redlock/message/request
 import { acquireRequest } from '../../../../src/locks/redlock/script/acquire.ts';
 import { releaseRequest } from '../../../../src/locks/redlock/script/release.ts';
 
+/** The TTL of 1,000 ms, less the allowance for clock drift: twice `clockRateBound`, and 2 ms for the resolution of expiry. */
+const VALID_MS = 988;
 const SERVER = { restartRecordKeyFor: () => 'lock:record' };
 const contested = (why: string) => ({ kind: 'contested', graceEnd: '900', why }) as const;
 const down = (message: string) => ({ kind: 'down', cause: new Error(message) }) as const;
@@ -35,7 +37,7 @@ function fixture(servers: number) {
 }
 
 const ENDS = [
-  ['has expired', ({ world }: ReturnType<typeof fixture>) => world.advance(988)],
+  ['has expired', ({ world }: ReturnType<typeof fixture>) => world.advance(VALID_MS)],
   ['is being released', ({ holder }: ReturnType<typeof fixture>) => holder.release(true)],
 ] as const;
 
@@ -93,7 +95,7 @@ it.each([
 it("another lock's ballot doesn't extend a deadline", () => {
   const { world, holder, win, ask } = fixture(1);
   world.advance(500);
-  expect([holder.deadline.extend(win(ask())), holder.deadline.remainingMs]).toEqual([false, 488]);
+  expect([holder.deadline.extend(win(ask())), holder.deadline.remainingMs]).toEqual([false, VALID_MS - 500]);
 });
 
 it('a hand-over only counts for the request whose value it names', () => {

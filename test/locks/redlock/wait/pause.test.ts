@@ -144,6 +144,15 @@ it.each([
   },
 );
 
+it('a job waits for all of its waitMs in a longer grace period, and counts one refusal', async () => {
+  const { clock, engine, locks } = await createService();
+  await engine.failover();
+  const startMs = clock.nowMs();
+  const run = locks.runOnce('job', { periodMs: 1_000, waitMs: 5_000 }, () => {});
+  await expect(clock.advanceUntil(run)).rejects.toThrow('grace period');
+  expect([clock.nowMs() - startMs, locks.counters.refusals]).toEqual([5_000, 1]);
+});
+
 it('rare calls that fail in one outage report it once', async () => {
   const { clock, engine, locks, lines } = await createService();
   await engine.kill();
