@@ -15,7 +15,7 @@ async function transfer(from: 'alice' | 'bob', to: 'alice' | 'bob', amount: numb
   await using lock = await locks.acquire([`account:${from}`, `account:${to}`]);
   const [left, right] = [balance[from], balance[to]];
   await new Promise(setImmediate); // other transfers can run here, but they wait for the lock
-  lock.ensureValid();
+  lock.ensureValid(); // only a fence also stops a holder that doesn't know of its loss
   balance[from] = left - amount;
   balance[to] = right + amount;
 }

@@ -1,5 +1,5 @@
 /** The table of contents lists every page of the manual, and every link leads to a file and a heading that exist. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { CONTENTS_PAGE, readContents } from '../../docs/.vitepress/contents.ts';
@@ -28,7 +28,8 @@ it('the index of the examples lists each of them once', () => {
   const listed = linksOf(readProjectFile('examples/README.md'), 'examples/README.md').map(
     ({ target }) => target,
   );
-  expect([...listed, 'README.md'].toSorted()).toEqual(readdirSync(join(ROOT, 'examples')).toSorted());
+  const files = globSync('**/*.ts', { cwd: join(ROOT, 'examples') });
+  expect(listed.toSorted()).toEqual(files.map((file) => file.replaceAll('\\', '/')).toSorted());
 });
 
 /** The manual relies on these for its details. */

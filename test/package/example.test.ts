@@ -119,11 +119,10 @@ describe('the examples', () => {
   it('24-service.ts serves requests on its embedded server, and exits at SIGTERM', async () => {
     const exited = runExample('24-service.ts', { PORT: '0', REDIS_URL: '' });
     const [output] = await once(exited.child.stdout!, 'data');
-    const url = `http://127.0.0.1:${/port: (\d+)/.exec(stripVTControlCharacters(output))?.[1]}/accounts/ada/top-ups`;
-    const topUp = async (id: number) => (await fetch(`${url}/${id}`, { method: 'PUT' })).json();
-    expect([await topUp(1), await topUp(1)]).toEqual([{ balance: 10 }, { balance: 10 }]);
-    expect(await topUp(2)).toEqual({ balance: 20 });
-    expect(await (await fetch(new URL('/report', url))).json()).toEqual({});
+    const url = `http://127.0.0.1:${/port: (\d+)/.exec(stripVTControlCharacters(output))?.[1]}/orders`;
+    const buy = async (id: string, seats: string) =>
+      (await fetch(`${url}/${id}/seats/${seats}`, { method: 'PUT' })).status;
+    expect([await buy('a', '1,2'), await buy('a', '1,2'), await buy('b', '2,3')]).toEqual([200, 200, 409]);
     for (const signal of ['SIGTERM', 'SIGINT'] as const) exited.child.kill(signal);
     await exited;
   });

@@ -34,6 +34,7 @@ const walkthroughs = [...readGuides()]
 
 /** These recipes need MongoDB, Next.js or a whole service, so other tests run their samples. */
 const RUN_ELSEWHERE = {
+  'docs/recipes/checkout.md': 'test/docs/recipes/checkout.slow.test.ts',
   'docs/recipes/mongodb.md': 'test/docs/recipes/mongodb.slow.test.ts',
   'docs/recipes/nextjs.md': 'test/soak/hosts/nextjs.ts',
   'docs/recipes/shutdown.md': 'test/docs/recipes/recipes.slow.test.ts',

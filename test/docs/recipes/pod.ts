@@ -3,6 +3,7 @@
  * `console` and HTTP server, and its Redis clients connect to the test's engine.
  */
 import { EventEmitter } from 'node:events';
+import { STATUS_CODES } from 'node:http';
 import { transformSync } from 'esbuild';
 import { Redis } from 'ioredis';
 import type { Engine, manualClock } from '../../../src/index.ts';
@@ -127,7 +128,7 @@ export class Pod {
         ioredis: { Redis: PodRedis },
         tidelock: {},
         'tidelock/redlock': { ...redlock, Redlock: PodRedlock },
-        'node:http': { createServer },
+        'node:http': { createServer, STATUS_CODES },
         'http-graceful-shutdown': { default: gracefulShutdown },
         'node:timers/promises': { setTimeout: (ms: number) => clock.sleep(ms) },
         ...modules,

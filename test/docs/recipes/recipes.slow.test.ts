@@ -39,7 +39,7 @@ const countResults = ({ calls }: Deployment, value: unknown) =>
   calls.filter((call) => call.outcome && resultOf(call) === value).length;
 
 const db = await openPglite();
-beforeEach(() => db.exec('DROP TABLE IF EXISTS orders, shipments, top_ups, tidelock_fences').then(() => {}));
+beforeEach(() => db.exec('DROP TABLE IF EXISTS orders, shipments, seats, tidelock_fences').then(() => {}));
 afterAll(() => db.close());
 
 /** All pods share one database, in which the first of them creates the table. */
@@ -166,14 +166,17 @@ const RECIPES: Readonly<Record<string, Recipe>> = {
   },
   'examples/24-service.ts': {
     // The second wave retries the IDs of the first.
-    build: ([source]) => `${source}const call = (id) => put('/accounts/ada/top-ups/' + id);`,
+    build: ([source]) =>
+      `${readSamples('docs/recipes/checkout.md')[0]}${source}
+      const call = (id) => put('/orders/' + id + '/seats/' + (id + 1));`,
     workMs: 1_000,
     isRequest: true,
+    permits: 3,
     modules: { '@electric-sql/pglite': { PGlite: SharedDatabase } },
     check: async (deployment) => {
       expect(lastResults(deployment)).toEqual([200, 200, 200, 200, 200]);
-      expect((await db.query('SELECT max(balance) FROM top_ups')).rows).toEqual([{ max: 50 }]);
-      expect(countDone(deployment, 'sendReport')).toBe(2);
+      const sold = await db.query('SELECT 1 FROM seats JOIN orders ON orders.id = order_id WHERE is_settled');
+      expect(sold.rows).toHaveLength(5);
     },
   },
 };
@@ -287,7 +290,8 @@ it('has a row for every recipe that uses locks', () => {
   const withLocks = pages.filter((path) =>
     readSamples(path).some((code) => code.includes("'tidelock/redlock'")),
   );
-  expect(Object.keys(RECIPES)).toEqual(expect.arrayContaining(withLocks));
+  // The example service runs the checkout.
+  expect([...Object.keys(RECIPES), 'docs/recipes/checkout.md']).toEqual(expect.arrayContaining(withLocks));
 });
 
 it('prints the same shutdown handler in the manual and in the complete service', () => {

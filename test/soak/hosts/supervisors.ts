@@ -3,16 +3,19 @@ import assert from 'node:assert/strict';
 import { readProjectFile } from '../../support/project-files.ts';
 import { type Project, readSample, waitFor } from './project.ts';
 
-const SERVICE = readProjectFile('examples/24-service.ts');
+const SERVICE = readProjectFile('examples/24-service.ts').replace('checkout/checkout.ts', 'checkout.mjs');
+const CHECKOUT = readProjectFile('examples/checkout/checkout.ts');
 
 export async function checkPm2(project: Project): Promise<string> {
+  project.write('checkout.mjs', CHECKOUT);
   project.write('service.mjs', SERVICE);
   const responses: string[] = [];
   let isLoading = true;
   let resets = 0;
-  const sendRequests = async (account: string) => {
+  const sendRequests = async (buyer: number) => {
     for (let id = 1; isLoading; id++) {
-      const send = () => project.request('PUT', `/accounts/${account}/top-ups/${id}`);
+      const seat = buyer * 100 + (id % 100) + 1;
+      const send = () => project.request('PUT', `/orders/${seat}/seats/${seat}`);
       const response = await send();
       // As the recipe says, a request can meet a keep-alive connection that is just being closed.
       const isReset = /ECONNRESET|other side closed/.test(response);
@@ -25,7 +28,7 @@ export async function checkPm2(project: Project): Promise<string> {
     const timeouts = ['--kill-timeout', '30000', '--listen-timeout', '60000'];
     await project.run('pm2', 'start', 'service.mjs', '--instances', '2', ...timeouts);
     await waitFor('the service', async () => (await project.request('GET', '/')).startsWith('404'));
-    const load = Promise.all([...'abcdefgh'].map(sendRequests));
+    const load = Promise.all([0, 1, 2, 3, 4, 5, 6, 7].map(sendRequests));
     for (let count = 0; count < 5; count++) await project.run('pm2', 'reload', 'service');
     isLoading = false;
     await load;
@@ -72,11 +75,12 @@ export async function checkTsxWatch(project: Project): Promise<string> {
       'watched.mjs',
       `${SERVICE}process.on('exit', (code) => console.log('exit ${version} with', code));`,
     );
+  project.write('checkout.mjs', CHECKOUT);
   save(1);
   const service = project.start('tsx', 'watch', '--clear-screen=false', 'watched.mjs');
   for (const version of [1, 2, 3]) {
     await service.untilPrinted('Listening', version);
-    assert.match(await project.request('PUT', `/accounts/ada/top-ups/${version}`), /^200/);
+    assert.match(await project.request('PUT', `/orders/${version}/seats/${version}`), /^200/);
     save(version + 1);
     await service.untilPrinted(`exit ${version} with 0`);
   }

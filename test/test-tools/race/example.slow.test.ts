@@ -257,17 +257,6 @@ const EXAMPLES: Readonly<Record<string, ExploreOptions>> = {
     ),
     finally: async (redis: Redis) => (await redis.get('exports')) === '1',
   },
-  // lost-lock/recipes.slow.test.ts explores its top-ups, which need a database.
-  '24-service.ts': {
-    setup: warmUpLocks,
-    clients: (['due', 'unfinished'] as const).map(
-      (when) => (redis: Redis) =>
-        new Redlock([redis]).runOnce('report', { periodMs: 60_000, retries: 2, when }, () =>
-          redis.incr('reports'),
-        ),
-    ),
-    finally: async (redis: Redis) => (await redis.get('reports')) === '1',
-  },
   '25-mixed-quorum.ts': {
     setup: warmUpLocks,
     ...twice((redis) => new Redlock([redis]).tryUsing('report', () => redis.incr('reports'))),
@@ -279,9 +268,10 @@ it('has a race test for every file in examples/', () => {
     name.endsWith('.ts'),
   );
   // These examples search by themselves: one with `explore` and a database, the other with fast-check.
-  expect([...Object.keys(EXAMPLES), '20-stale-cache.ts', '23-fault-property.ts'].sort()).toEqual(
-    files.sort(),
-  );
+  // test/docs/recipes/checkout.slow.test.ts explores the service.
+  expect(
+    [...Object.keys(EXAMPLES), '20-stale-cache.ts', '23-fault-property.ts', '24-service.ts'].sort(),
+  ).toEqual(files.sort());
 });
 
 it.each(Object.entries(EXAMPLES))('the example %s has no race in any interleaving', async (_, options) => {

@@ -4,13 +4,13 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { type ExploreOptions, explore } from '../../../../src/race.ts';
 import * as redlock from '../../../../src/redlock.ts';
+import { readSample } from '../../../docs/recipes/faults.ts';
 import { compileSample } from '../../../docs/recipes/pod.ts';
 import { IS_SOAK } from '../../../support/effort.ts';
 import { openPglite } from '../../../support/pglite.ts';
-import { readProjectFile } from '../../../support/project-files.ts';
 import { isInstalled, loadDriver, startMongoReplicaSet } from '../../../support/race/other-databases.ts';
 import { hasPostgres } from '../../../support/race/postgres.ts';
 import { connect, openPool } from './clients.ts';
@@ -18,15 +18,6 @@ import { connect, openPool } from './clients.ts';
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
 const db = await openPglite();
 afterAll(() => db.close());
-
-/** Returns the part of a file that begins with `start`, up to the next `end`. */
-function readSample(path: string, start: string, end: string): string {
-  const text = readProjectFile(path);
-  expect(text).toContain(start);
-  const rest = text.slice(text.indexOf(start));
-  expect(rest).toContain(end);
-  return rest.slice(0, rest.indexOf(end));
-}
 
 interface Recipe extends Pick<ExploreOptions, 'setup' | 'sharesMemory'> {
   /** Defines `call`, which two callers then run. If it has a parameter, each passes another number. */
@@ -87,29 +78,6 @@ it('conditional updates protect a row, as the fencing guide describes for other 
     setup: () => db.exec('UPDATE accounts SET balance = 0'),
   });
 });
-
-// This search takes long, and the SQL recipe uses the fence in the same way.
-if (IS_SOAK)
-  it.runIf(hasPostgres)('the example service credits every top-up that it confirms', async () => {
-    const db = await openPool();
-    const read = (start: string, end: string) => readSample('examples/24-service.ts', start, end);
-    await db.exec(read('CREATE TABLE', "'"));
-    await checkRecipe({
-      code: `${read('const fence', 'const server =')}
-      const call = async (id) => {
-        const [status, body] = await handle({ method: 'PUT', url: '/accounts/ada/top-ups/' + id });
-        return { status, body };
-      };`,
-      names: {
-        db,
-        pgliteFence: () => redlock.pgFence(db.pool),
-        work: async () => {},
-        console: { error: vi.fn() },
-      },
-      mistake: [/entry\.transaction/, 'db.transaction'],
-      setup: () => db.exec('DELETE FROM top_ups'),
-    });
-  });
 
 // MongoDB can't say whether a write is blocked, so this search spends most of its time waiting.
 if (IS_SOAK)
