@@ -22,6 +22,7 @@ const ROUTES = [
   'redis-cli-by-path',
   'glide',
   'upstash',
+  'upstash-over-http',
 ];
 /** Each of the developer's servers answers Upstash's requests 1,000 ports higher. */
 const PORTS = { older: 6380, late: 6381, lateDefault: 6379, own: 6382 };
@@ -126,7 +127,9 @@ describe.skipIf(!canRun).concurrent("the developer's keys", () => {
     const { lost, keptByOwn } = await runBesideServers(title, entrance);
     expect(lost).toEqual([]);
     // redis-server doesn't speak Upstash's protocol.
-    expect(keptByOwn?.toSorted()).toEqual([...(entrance.redirects ?? []), 'upstash'].toSorted());
+    expect(keptByOwn?.toSorted()).toEqual(
+      [...(entrance.redirects ?? []), 'upstash', 'upstash-over-http'].toSorted(),
+    );
   });
 
   it('survive a GLIDE client that has connected before explore', async () => {

@@ -1,10 +1,11 @@
 /** Tests can't send commands to a Redis server that they didn't start, however they are run. */
 
 import { spawn } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
+import { toInlineFlag } from '../../../src/test-tools/testing/guard/flags.ts';
 import { buildCommandLine, captureOutput } from '../../support/cli/command-line.ts';
 import { sampleCases } from '../../support/effort.ts';
 import { IS_WINDOWS } from '../../support/platform.ts';
@@ -210,17 +211,18 @@ describe.concurrent('a program that has nothing to do with Redis', () => {
     },
   );
 
-  it.skipIf(IS_WINDOWS)('leaves no wrappers behind if it is killed', async () => {
-    const temporary = createTemporaryDirectory();
-    const source = `process.env.TMPDIR = ${JSON.stringify(temporary)}; require(${built('register.cjs')});
+  it.skipIf(IS_WINDOWS)('finds the same node in every run, which still works afterwards', async () => {
+    const source = `require(${built('register.cjs')});
       require('child_process').execSync('command -v node', { stdio: 'inherit' }); process.kill(process.pid, 'SIGKILL')`;
-    expect((await runNode(source)).stdout).toContain(temporary);
-    await expect.poll(() => readdirSync(temporary)).toEqual([]);
+    const [first, second] = [await runNode(source), await runNode(source)];
+    expect(second.stdout).toBe(first.stdout);
+    const later = spawn(first.stdout.trim(), ['-p', 'process.env.NODE_OPTIONS'], { env: {} });
+    expect((await captureOutput(later).waitForExit()).stdout).toBe('undefined\n');
   });
 });
 
 it("the guard's code fits in a variable on Windows, for a process that can't read its file", () => {
-  expect(readFileSync(JSON.parse(built('guard.cjs')), 'base64').length).toBeLessThan(30_000);
+  expect(toInlineFlag(JSON.parse(built('guard.cjs'))).length).toBeLessThan(30_000);
 });
 
 it("a test's passthrough servers are open to its child processes", async () => {

@@ -2,6 +2,7 @@
 const { execFile, exec, fork } = require('node:child_process');
 const { once } = require('node:events');
 const { readFileSync } = require('node:fs');
+const { request } = require('node:http');
 const { promisify } = require('node:util');
 const { Worker } = require('node:worker_threads');
 const { sendToAll } = require('./send.cjs');
@@ -42,6 +43,13 @@ const ROUTES = {
     forAll(withTcp(targets), ({ host, port }) => {
       const { Redis } = require(paths.upstash);
       return new Redis({ url: `http://${host}:${port + 1000}`, token: 'token', retry: false }).del(key);
+    }),
+  // This is how a polyfill of `fetch` sends the SDK's requests.
+  'upstash-over-http': (targets, key) =>
+    forAll(withTcp(targets), ({ host, port }) => {
+      const headers = { Authorization: 'Bearer token', 'Upstash-Telemetry-Sdk': '@upstash/redis@1' };
+      const sent = request({ host, port: port + 1000, method: 'POST', headers, agent: false });
+      return once(sent.end(JSON.stringify(['del', key])), 'response').then(([reply]) => reply.toArray());
     }),
 };
 

@@ -13,6 +13,7 @@ interface BuiltIns {
   net: typeof import('node:net');
   os: typeof import('node:os');
   worker_threads: typeof import('node:worker_threads');
+  zlib: typeof import('node:zlib');
   /** The trial's module, which is one line long and rarely used. */
   'path/win32': unknown;
 }

@@ -1,5 +1,5 @@
 /** Edits the environment of child processes and worker threads, even of those that are given their own `env`. */
-import type { ChildProcess, SpawnOptions, spawn } from 'node:child_process';
+import type { spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { mainGlobal, oncePerProcess } from '../../intercept/base/realm.ts';
 import { loadBuiltIn, patchBuiltIn } from './built-in.ts';
@@ -55,9 +55,12 @@ const START_FUNCTIONS = [
   'execFileSync',
 ] as const;
 
-const hooks = oncePerProcess('child hooks', (): { arePaused: boolean; originalSpawn?: typeof spawn } => ({
-  arePaused: false,
-}));
+const hooks = oncePerProcess(
+  'child hooks',
+  (): { arePaused: boolean; originalSpawnSync?: typeof spawnSync } => ({
+    arePaused: false,
+  }),
+);
 
 export function hookChildren(edit: Edit): void {
   hookChildProcesses(edit);
@@ -75,14 +78,10 @@ export function withoutChildHooks<Result>(start: () => Result): Result {
   }
 }
 
-/** Starts a program for the guard, without calling a spy or a mock that a test has put on `spawn`. */
-export function spawnUnobserved(
-  program: string,
-  args: readonly string[],
-  options: SpawnOptions,
-): ChildProcess {
-  const start = hooks.originalSpawn ?? loadBuiltIn('child_process').spawn;
-  return withoutChildHooks(() => start(program, args, options));
+/** Whether a program succeeds. It runs without calling a spy or a mock that a test has put on `spawnSync`. */
+export function runsUnobserved(program: string, args: readonly string[]): boolean {
+  const run = hooks.originalSpawnSync ?? loadBuiltIn('child_process').spawnSync;
+  return withoutChildHooks(() => run(program, args, { cwd: '/', env: {}, stdio: 'ignore' }))?.status === 0;
 }
 
 function hookChildProcesses(edit: Edit): void {
@@ -95,7 +94,7 @@ function hookChildProcesses(edit: Edit): void {
     });
   };
   patchBuiltIn('child_process', (childProcess) => {
-    hooks.originalSpawn ??= childProcess.spawn;
+    hooks.originalSpawnSync ??= childProcess.spawnSync;
     for (const name of START_FUNCTIONS)
       Reflect.set(childProcess, name, wrap(childProcess[name] as Start, name));
   });

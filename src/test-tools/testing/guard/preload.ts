@@ -8,5 +8,9 @@ delete process.env.TIDELOCK_TRIED;
 guardProcess(__filename);
 
 // The wrapper of redis-cli runs this file as a program.
-if (typeof module === 'object' && require.main === module && !isCliCallAllowed(process.argv.slice(2)))
+if (
+  typeof module === 'object' &&
+  require.main === module &&
+  !isCliCallAllowed(process.argv.slice(2), __dirname)
+)
   process.exitCode = 1;

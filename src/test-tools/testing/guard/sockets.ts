@@ -23,6 +23,7 @@ import {
 import { patchBuiltIn } from './built-in.ts';
 import { checkGlideSocket } from './glide.ts';
 import { scopes } from './scope.ts';
+import { checkUpstashSocket } from './upstash.ts';
 import { checkServer, printLine } from './verdict.ts';
 
 type Chunk = string | Uint8Array;
@@ -76,7 +77,10 @@ function patchSockets(prototype: SocketInternals, check: ConnectionCheck): void 
     unchecked.delete(dialled);
     // An inline command looks like any other text, so only its port gives it away.
     const isCommand = RESP_COMMAND_START_PATTERN.test(head) || this.remotePort === DEFAULT_PORT;
-    const error = isCommand ? check(this, options) : checkGlideSocket(options.path, chunks[0]?.chunk);
+    const first = chunks[0]?.chunk;
+    const error = isCommand
+      ? check(this, options)
+      : (checkGlideSocket(options.path, first) ?? checkUpstashSocket(this, first));
     return error === undefined ? write.apply(this, args) : done(error);
   };
 }

@@ -1,126 +1,176 @@
 /**
- * Writes shell scripts that stand in for `node` and `redis-cli` on a child process's `PATH`. They cover npm scripts such as
+ * Puts shell scripts that stand in for `node` and `redis-cli` on a child process's `PATH`. They cover npm scripts such as
  * `redis-cli flushall && NODE_OPTIONS=--experimental-vm-modules jest`. Windows gets none.
+ *
+ * All runs share the scripts, so a path to `node` that a test has saved keeps working. A run's rule is an entry of its own on the
+ * `PATH`, because that is the one variable which the scripts can rely on. Without such an entry, they only run the next program.
  */
 import fs from 'node:fs';
-import type { Socket } from 'node:net';
-import { basename, join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { tryOrUndefined } from '../../../base/error.ts';
 import { quoteForSh } from '../../../base/shell-word.ts';
 import { mainGlobal, oncePerProcess } from '../../intercept/base/realm.ts';
-import { loadBuiltIn } from './built-in.ts';
-import { PERMISSION_FLAGS, spawnUnobserved } from './child-hook.ts';
-import { GUARD_FILE, toInlineFlag, toRequireFlag } from './flags.ts';
-import { hashText } from './listeners.ts';
+import { PERMISSION_FLAGS, runsUnobserved } from './child-hook.ts';
+import { GUARD_FILE, toInlineFlag, toRequireFlag, WRAPPER_PREFIX } from './flags.ts';
+import { ALLOWED_CALLS_FILE, WORD_END } from './redis-cli.ts';
 import { formatRule, type GuardRule } from './rule.ts';
 import { printLine } from './verdict.ts';
+import { DIRECTORY_PLACEHOLDER, fillDirectory, installWrappers } from './wrapper-directory.ts';
 
 // Captured now, because tests may spy on these functions or replace them.
-const { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } = fs;
+const { closeSync, existsSync, openSync, readFileSync, readSync } = fs;
 
 export const CLI_PROGRAMS = ['redis-cli', 'valkey-cli'];
-const DIRECTORY_PREFIX = 'tidelock-guard-';
+/** Scripts look for these beside `node`. */
+const NODE_SIBLINGS = ['npm', 'npx', 'corepack'];
+const RULE_ENTRY = `/${WRAPPER_PREFIX}rule/`;
 
-const directories = oncePerProcess('guard wrappers', () => new Set<string>());
+/** The directories on the `PATH` that the tests haven't added. Their stubs come before the rule's entry. */
+const installedEntries = oncePerProcess('installed programs', () => {
+  const entries = (mainGlobal.process.env.PATH ?? '').split(':');
+  return entries.slice(entries.findIndex((entry) => entry.startsWith(RULE_ENTRY)) + 1);
+});
 
-/** Returns a `PATH` that starts with the wrappers for a rule. They are written once, and inherited by descendants. */
+/** Returns a `PATH` on which each wrapper directly precedes the program that it hides. A script may test whether that is installed. */
 export function addWrappers(path: string, file: string, rule: GuardRule): string {
-  const others = path.split(':').filter((entry) => !basename(entry).startsWith(DIRECTORY_PREFIX));
-  // A script may test whether a program is installed.
-  const programs = ['node', ...CLI_PROGRAMS].filter((name) =>
-    others.some((entry) => existsSync(join(entry, name))),
-  );
-  if (programs.length === 0) return path;
-  const prefix = `${DIRECTORY_PREFIX}${hashText([file, ...programs, ...formatRule(rule)].join())}-`;
-  const known = [...(mainGlobal.process.env.PATH ?? '').split(':'), ...directories];
+  const entries = path.split(':').filter((entry) => !entry.includes(`/${WRAPPER_PREFIX}`));
+  const find = (name: string, from = 0) =>
+    entries.findIndex((entry, at) => at >= from && existsSync(join(entry, name)));
   try {
-    let directory = known.find((entry) => basename(entry).startsWith(prefix) && existsSync(entry));
-    if (directory === undefined) {
-      directory = createTemporaryDirectory(prefix);
-      if (programs.includes('node'))
-        writeNodeWrapper(directory, [toRequireFlag(file), ...formatRule(rule)], inlineIfRestricted(file));
-      const clients = programs.filter((name) => name !== 'node');
-      // Yarn keeps packages in archives, which Node can't read by itself.
-      if (clients.length > 0) writeFileSync(join(directory, GUARD_FILE), readFileSync(file));
-      for (const program of clients) writeCliWrapper(directory, program, rule);
-      directories.add(directory);
+    const nodeAt = find('node');
+    if (nodeAt >= 0) {
+      const links = NODE_SIBLINGS.flatMap((name) => {
+        const entry = entries[find(name, nodeAt)];
+        return entry === undefined ? [] : [[name, resolve(entry, name)] as const];
+      });
+      entries.splice(nodeAt, 0, installWrappers(file, { node: createGuardingNodeWrapper(file) }, links));
     }
-    return [directory, ...others].join(':');
+    const cliAt = entries.findIndex((entry) => listClients(entry).some((each) => !isStub(entry, each)));
+    const ruleEntry = RULE_ENTRY + formatRule(rule).join('/');
+    if (cliAt < 0) return nodeAt < 0 && !hasStub(path) ? path : [...entries, ruleEntry].join(':');
+    const wrappers = CLI_PROGRAMS.filter((name) => find(name, cliAt) >= 0).map((name) => [
+      name,
+      createCliWrapper(name),
+    ]);
+    // Yarn keeps packages in archives, which Node can't read by itself.
+    const scripts = { ...Object.fromEntries(wrappers), [GUARD_FILE]: readFileSync(file, 'utf8') };
+    return entries.toSpliced(cliAt, 0, ruleEntry, installWrappers(file, scripts)).join(':');
   } catch (error) {
-    const problem = `tidelock can't keep redis-cli or a shell script away from your real Redis: ${(error as Error).message}`;
-    oncePerProcess('guard wrappers failed', () =>
-      printLine(`${problem}. Set TMPDIR to a writable directory.`),
-    );
+    warnOfMissingWrapper('keep redis-cli or a shell script away from your real Redis', error);
     return path;
   }
 }
 
-/**
- * Writes a `node` command that restores flags, for a script that overwrites `NODE_OPTIONS`.
- * @param lastStep shell code that runs just before Node
- */
-export function writeNodeWrapper(directory: string, flags: readonly string[], lastStep = ''): void {
-  const node = quoteForSh(mainGlobal.process.execPath);
-  const script = `for tidelock_flag in ${flags.map(quoteForSh).join(' ')}; do
+function warnOfMissingWrapper(task: string, error: unknown): void {
+  const line = `tidelock can't ${task}: ${(error as Error).message}. Set TMPDIR to a directory in which you can write and run programs.`;
+  oncePerProcess(`can't ${task}`, () => printLine(line));
+}
+
+export function hasStub(path: string): boolean {
+  return path.split(':').some((entry) => listClients(entry).some((each) => isStub(entry, each)));
+}
+
+function listClients(entry: string): readonly string[] {
+  return CLI_PROGRAMS.map((name) => join(entry, name)).filter((each) => existsSync(each));
+}
+
+/** A stub is a script that the tests have put on the `PATH`. One that was there before may be a version manager's shim. */
+function isStub(entry: string, program: string): boolean {
+  if (installedEntries.includes(entry) || entry.includes(`/${WRAPPER_PREFIX}`)) return false;
+  const head = Buffer.alloc(2);
+  const fd = tryOrUndefined(() => openSync(program, 'r'));
+  if (fd === undefined) return false;
+  tryOrUndefined(() => readSync(fd, head));
+  closeSync(fd);
+  return head.toString() === '#!';
+}
+
+/** Writes a `node` command that restores a flag, for a script that overwrites `NODE_OPTIONS`. */
+export function writeNodeWrapper(directory: string, flag: string): void {
+  try {
+    fillDirectory(directory, { node: createNodeWrapper(restoreFlags(quoteForSh(flag))) });
+  } catch (error) {
+    warnOfMissingWrapper('redirect a shell script that overwrites NODE_OPTIONS', error);
+  }
+}
+
+function createGuardingNodeWrapper(file: string): string {
+  const flag = quoteForSh(toRequireFlag(file));
+  // The second part does what `addGuard` does for a restricted process.
+  return createNodeWrapper(
+    ifGuarded(`${restoreFlags(`${flag} $tidelock_rule`)}
+case " $* $NODE_OPTIONS " in ${PERMISSION_FLAGS.map((each) => `*" ${each} "*|*" ${each}="*`).join('|')})
+  NODE_OPTIONS=\${NODE_OPTIONS%%${flag}*}\${NODE_OPTIONS#*${flag}}' '${quoteForSh(toInlineFlag(file))} ;;
+esac`),
+  );
+}
+
+function createNodeWrapper(steps: string): string {
+  return createScript('node', steps, `exec ${quoteForSh(mainGlobal.process.execPath)} "$@"`);
+}
+
+/** Starting Node for the check takes far longer than the call itself, so the check saves the options that it has allowed. */
+function createCliWrapper(program: string): string {
+  const steps = `tidelock_call=$tidelock_rule${WORD_END}; tidelock_allowed=
+for tidelock_word do tidelock_call=$tidelock_call$tidelock_word${WORD_END}; done
+{ while read -r tidelock_pid tidelock_options; do
+  case $tidelock_call in "$tidelock_options"|"$tidelock_options"[!-]*) kill -0 "$tidelock_pid" && tidelock_allowed=1 ;; esac
+done <"$tidelock_directory/${ALLOWED_CALLS_FILE}"; } 2>/dev/null
+[ -n "$tidelock_allowed" ] || NODE_OPTIONS= NODE_V8_COVERAGE= TIDELOCK_GUARD=$tidelock_rule \\
+  ${quoteForSh(mainGlobal.process.execPath)} "$tidelock_directory/${GUARD_FILE}" "$@" </dev/null || exit`;
+  return createScript(program, ifGuarded(steps), `echo '${program}: not found' >&2; exit 127`);
+}
+
+function restoreFlags(words: string): string {
+  return `for tidelock_flag in ${words}; do
   case " $NODE_OPTIONS " in *" $tidelock_flag "*) ;; *) export NODE_OPTIONS="$NODE_OPTIONS $tidelock_flag" ;; esac
-done
-${lastStep}
-${runNext('node', directory)}
-exec ${node} "$@"`;
-  writeScript(join(directory, 'node'), script);
+done`;
 }
 
-function writeCliWrapper(directory: string, program: string, rule: GuardRule): void {
-  const check = [mainGlobal.process.execPath, join(directory, GUARD_FILE)].map(quoteForSh).join(' ');
-  const script = `NODE_OPTIONS= NODE_V8_COVERAGE= TIDELOCK_GUARD=${quoteForSh(formatRule(rule).join(' '))} ${check} "$@" </dev/null || exit
-${runNext(program, directory)}
-echo '${program}: not found' >&2
-exit 127`;
-  writeScript(join(directory, program), script);
-}
-
-function writeScript(path: string, script: string): void {
-  // Debian's sh drops variables with a hyphen in their name. With -p, Bash reads no startup file.
-  const shell = existsSync('/bin/bash') ? '/bin/bash -p' : '/bin/sh';
-  writeFileSync(path, `#!${shell}\n${script}\n`, { mode: 0o755 });
+/** Returns shell code that runs `steps` if the `PATH` contains a rule, with its flags in `tidelock_rule`. */
+function ifGuarded(steps: string): string {
+  return `case $PATH in *${RULE_ENTRY}*)
+set -f; tidelock_rest=\${PATH#*${RULE_ENTRY}}; tidelock_rule=; IFS=/
+for tidelock_flag in \${tidelock_rest%%:*}; do tidelock_rule=\${tidelock_rule:+$tidelock_rule }$tidelock_flag; done
+IFS=' '
+${steps}
+esac`;
 }
 
 /**
- * Returns shell code that runs the program which a wrapper hides, if there is one. That may be a link or a version manager's shim
+ * Returns a script that takes some steps, and then runs the program which it hides. That may be a link or a version manager's shim
  * which leads back to a wrapper, so each file is only tried once. The guard clears the list when Node starts. `node --run` doesn't
  * load the guard, so the list distinguishes its scripts.
+ * @param lastResort runs if the `PATH` has no such program
  */
-function runNext(program: string, directory: string): string {
-  return `tidelock_rest=\${PATH##*${quoteForSh(directory)}:}:
+function createScript(program: string, steps: string, lastResort: string): string {
+  const { head, isBash } = oncePerProcess('wrapper shell', chooseShell);
+  return `${head}
+tidelock_directory=${DIRECTORY_PLACEHOLDER}
+${steps}
+tidelock_rest=\${PATH##*"$tidelock_directory":}:
 while [ -n "$tidelock_rest" ]; do
   tidelock_file=\${tidelock_rest%%:*}; tidelock_file=\${tidelock_file:-.}/${program}; tidelock_rest=\${tidelock_rest#*:}
   tidelock_entry="<$tidelock_file $NODE_RUN_SCRIPT_NAME>"
   case "$TIDELOCK_TRIED" in *"$tidelock_entry"*) continue ;; esac
   [ -f "$tidelock_file" ] && [ -x "$tidelock_file" ] || continue
   export TIDELOCK_TRIED="$TIDELOCK_TRIED$tidelock_entry"
-  exec "$tidelock_file" "$@"
-done`;
+  exec ${isBash ? `-a ${program} ` : ''}"$tidelock_file" "$@"
+done
+${lastResort}
+`;
 }
 
-/** Returns shell code that does what `addGuard` does for a restricted process. */
-function inlineIfRestricted(file: string): string {
-  const flag = quoteForSh(toRequireFlag(file));
-  return `case " $* $NODE_OPTIONS " in ${PERMISSION_FLAGS.map((each) => `*" ${each} "*|*" ${each}="*`).join('|')})
-  NODE_OPTIONS=\${NODE_OPTIONS%%${flag}*}\${NODE_OPTIONS#*${flag}}' '${quoteForSh(toInlineFlag(file))} ;;
-esac`;
-}
-
-/** Test runners kill their workers, so a shell also removes the directory once its pipe from this process closes. */
-function createTemporaryDirectory(prefix: string): string {
-  const directory = mkdtempSync(join(loadBuiltIn('os').tmpdir(), prefix));
-  mainGlobal.process.once('exit', () => tryOrUndefined(() => rmSync(directory, { recursive: true })));
-  const janitor = spawnUnobserved('/bin/sh', ['-c', 'read line; rm -rf "$0"', directory], {
-    cwd: '/',
-    env: {},
-    detached: true,
-    stdio: ['pipe', 'ignore', 'ignore'],
-  });
-  janitor.on('error', () => {}).unref();
-  (janitor.stdin as Socket | null)?.unref?.();
-  return directory;
+/**
+ * Debian's sh drops variables with a hyphen in their name, so Bash is preferred. With -p, it reads no startup file. It warns about an
+ * `LC_ALL` that isn't installed, so `env` hides that variable while it starts.
+ */
+function chooseShell(): { readonly head: string; readonly isBash: boolean } {
+  if (!existsSync('/bin/bash')) return { head: '#!/bin/sh', isBash: false };
+  const command = `TIDELOCK_LC_ALL=\${LC_ALL} LC_ALL= /bin/bash -p`;
+  if (!runsUnobserved('/usr/bin/env', ['-S', `${command} -c :`]))
+    return { head: '#!/bin/bash -p', isBash: true };
+  const restore =
+    '{ LC_ALL=$TIDELOCK_LC_ALL; [ -n "$LC_ALL" ] || unset LC_ALL; unset TIDELOCK_LC_ALL; } 2>/dev/null';
+  return { head: `#!/usr/bin/env -S ${command}\n${restore}`, isBash: true };
 }

@@ -57,12 +57,53 @@ it.skipIf(process.platform === 'win32').each([
   ],
   ["doesn't add Node to a PATH that lacks it", `sh('command -v node || echo $PATH', '/missing')`, '/missing'],
   [
-    "doesn't show its own process to a spy on spawn",
-    `const { spawn } = cp, programs = [];
-    cp.spawn = (...args) => (programs.push(args[0]), spawn(...args));
-    cp.spawn('/bin/sh', ['-c', ':']);
+    "doesn't show its own process to a spy on spawnSync",
+    `const { spawnSync } = cp, programs = [];
+    cp.spawnSync = (...args) => (programs.push(args[0]), spawnSync(...args));
+    cp.spawnSync('/bin/sh', ['-c', ':']);
     programs.length`,
     '1',
+  ],
+  [
+    'starts no process that outlives the call',
+    `sh(':'); process.getActiveResourcesInfo().length + process._getActiveHandles().length`,
+    '0',
+  ],
+  [
+    'runs a stub of redis-cli that the test has put on the PATH',
+    `writeScript('redis-cli', 'echo stub'); sh('redis-cli -h cache.test flushall', bin + ':' + process.env.PATH)`,
+    'stub',
+  ],
+  [
+    'runs that stub from a Node child too',
+    `writeScript('redis-cli', 'echo stub');
+    const source = 'require("child_process").execSync("redis-cli -h cache.test flushall", { stdio: "inherit" })';
+    cp.execFileSync(process.execPath, ['-e', source], { env: { PATH: bin + ':' + process.env.PATH } }).toString()`,
+    'stub',
+  ],
+  [
+    'blocks the installed redis-cli behind a stub',
+    `writeScript('redis-cli', 'PATH=\${PATH#*:} exec redis-cli "$@"');
+    sh('redis-cli -h cache.test flushall || echo blocked', bin + ':' + process.env.PATH)`,
+    'blocked',
+  ],
+  [
+    'has npm beside node',
+    `writeScript('npm', 'echo npm'); sh('n=$(command -v node); "\${n%/*}/npm"', process.env.PATH.split(':')[0] + ':' + bin)`,
+    'npm',
+  ],
+  [
+    "passes on an LC_ALL that isn't installed, without a warning",
+    `sh('LC_ALL=zz_ZZ node -p process.env.LC_ALL 2>&1; node -p process.env.LC_ALL')`,
+    'zz_ZZ\nundefined',
+  ],
+  [
+    'only checks the same options of redis-cli once, and still checks others',
+    `const calls = ['-p 40001 get a', '-p 40001 get b', '-p 40001 -h cache.test get c', '-h cache.test ping', '-h cache.test get d'];
+    const replies = calls.map((args) => sh('redis-cli ' + args + ' || echo blocked'));
+    const saved = fs.readFileSync(sh('command -v redis-cli').replace(/redis-cli$/, 'allowed'), 'utf8');
+    replies + ' ' + saved.split('\\n').filter((line) => line.startsWith(process.pid + ' ')).length`,
+    'real,real,blocked,real,blocked 1',
   ],
 ])('%s', (_, code, expected) => {
   expect(runGuarded(code)).toBe(expected);
