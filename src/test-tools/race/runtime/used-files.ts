@@ -9,8 +9,11 @@ import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isThenable } from '../../../base/input/value-kind.ts';
 import type { Method, Patches } from '../../intercept/base/patches.ts';
+import { WRAPPER_PREFIX } from '../../testing/guard/flags.ts';
 import type { Actor, Write } from './actor.ts';
 import { formatContent } from './format-value.ts';
+import { findFsBinding, watchFileJobs } from './fs-binding.ts';
+import type { Gap } from './gap.ts';
 import type { IgnoredData } from './ignored-data.ts';
 import type { RaceRuntime } from './race-runtime.ts';
 
@@ -23,20 +26,23 @@ interface UsedFile {
   startBytes?: number;
 }
 
-/** For each function, how it uses the paths among its first arguments. */
+/** For each function of `fs` or of its binding, how it uses the paths among its first arguments. */
 const USES_BY_METHOD: Readonly<Record<string, (args: readonly unknown[]) => readonly Use[]>> = {
   ...Object.fromEntries(
     ['readFile', 'exists', 'access', 'stat', 'lstat', 'readlink'].map((name) => [name, () => ['read']]),
   ),
-  ...Object.fromEntries(['readdir', 'opendir'].map((name) => [name, () => ['list']])),
+  ...Object.fromEntries(['readdir', 'readdirRecursive', 'opendir'].map((name) => [name, () => ['list']])),
   ...Object.fromEntries(['unlink', 'rm', 'truncate'].map((name) => [name, () => ['change']])),
-  ...Object.fromEntries(['link', 'symlink', 'cp'].map((name) => [name, () => ['read', 'change']])),
-  open: ([, flags]) => [classifyFlags(typeof flags === 'function' ? 'r' : (flags ?? 'r'))],
+  ...Object.fromEntries(
+    ['link', 'symlink', 'cp', 'cpSyncOverrideFile', 'cpSyncCopyDir'].map((name) => [
+      name,
+      () => ['read', 'change'],
+    ]),
+  ),
+  ...Object.fromEntries(['open', 'openFileHandle', 'readFileUtf8'].map((name) => [name, listOpenUses])),
+  writeFileUtf8: ([, data, flags]) => [classifyWrite(data, flags)],
   appendFile: ([, , options]) => [classifyFlags(Object(options).flag ?? 'a')],
-  writeFile: ([, data, options]) => {
-    const { flag = 'w' } = Object(options);
-    return [flag === 'w' ? overwriteWith(data) : classifyFlags(flag)];
-  },
+  writeFile: ([, data, options]) => [classifyWrite(data, Object(options).flag ?? 'w')],
   copyFile: ([source, , mode]) => [
     'read',
     mode && mode !== Object(mode) ? 'change' : overwriteWith(readFile(source)),
@@ -49,6 +55,11 @@ const MAX_RESTARTS = 4;
 /** Loggers accept these in place of a file, but they store nothing. */
 const OUTPUT_DEVICES = new Set([devNull, '/dev/stdout', '/dev/stderr'].map((path) => resolve(path)));
 const OPEN_FILES = 'writes to files that stay open';
+const UNKNOWN_FILE_GAP: Gap = {
+  kind: 'other I/O',
+  problem: "a caller writes a file through a saved `fs.writeFile`, and the explorer can't tell which one",
+  remedy: 'Pass its path as a string, or call `fs.writeFile` or `fs/promises`',
+};
 
 export class UsedFiles {
   /** The files that two callers have used in ways that don't commute. */
@@ -70,11 +81,15 @@ export class UsedFiles {
   constructor(runtime: RaceRuntime, ignored: IgnoredData, patches: Patches) {
     this.#runtime = runtime;
     this.#ignored = ignored;
+    // Code that has saved a function of `fs`, as destructuring and graceful-fs do, only shows in the binding.
+    const binding = findFsBinding(runtime);
     const intercept = (name: string, watch: (call: Method, args: unknown[]) => unknown) => {
       for (const [owner, key] of [
         [fs, name],
         [fs, `${name}Sync`],
         [fs.promises, name],
+        [binding, name],
+        [binding, `${name}Sync`],
       ] as const)
         patches.intercept(owner, key, (original, self, args) => watch(original.bind(self), args));
     };
@@ -83,9 +98,19 @@ export class UsedFiles {
     intercept('mkdtemp', (call, args) =>
       observeResult(call, args, (path) => this.#randomNames.add(basename(String(path)))),
     );
-    intercept('open', (call, args) => {
-      const path = this.#user && toPath(args[0]);
-      return path ? observeResult(call, args, (fd) => this.#pathByDescriptor.set(fd, path)) : call(...args);
+    for (const name of ['open', 'openFileHandle'])
+      intercept(name, (call, args) => {
+        const path = this.#user && listOpenUses(args)[0] !== 'read' && toPath(args[0]);
+        return path ? observeResult(call, args, (fd) => this.#pathByDescriptor.set(fd, path)) : call(...args);
+      });
+    watchFileJobs(binding, patches, ({ isWrite, path, flags, data }) => {
+      const use = isWrite ? classifyWrite(data, flags) : 'read';
+      if (isWrite && path === undefined && this.#user && !this.#isNested) runtime.setAside(UNKNOWN_FILE_GAP);
+      this.#use(
+        [path],
+        () => [use],
+        () => {},
+      );
     });
     intercept('close', (call, args) => {
       this.#pathByDescriptor.delete(args[0]);
@@ -106,7 +131,7 @@ export class UsedFiles {
 
   /** Lists what the callers have left in files: the content of each, or its new lines if they have only appended. */
   listWrites(): readonly Write[] {
-    const open = [...this.#pathByDescriptor].flatMap(([each, path]) => (Object(each).fd === -1 ? [] : path));
+    const open = [...this.#pathByDescriptor].flatMap(([each, path]) => (Object(each).fd < 0 ? [] : path));
     return [...this.#fileByPath].flatMap(([path, { usesByActor, startBytes }]) => {
       const file = this.#formatPath(path);
       const isShared = this.sharedNames.has(file) || this.#initiallySharedNames.has(file);
@@ -168,7 +193,7 @@ export class UsedFiles {
   }
 
   #record(actor: Actor, path: string | undefined, use: Use): void {
-    if (path === undefined || OUTPUT_DEVICES.has(path)) return;
+    if (path === undefined || OUTPUT_DEVICES.has(path) || path.includes(sep + WRAPPER_PREFIX)) return;
     const add = (key: string, own: Use) => {
       const file = this.#fileByPath.get(key) ?? { usesByActor: new Map() };
       this.#fileByPath.set(key, file);
@@ -195,8 +220,20 @@ function hasConflict({ usesByActor }: UsedFile): boolean {
   return usesByActor.size > 1 && (uses.size > 1 || uses.has('change'));
 }
 
+function listOpenUses([, flags]: readonly unknown[]): readonly Use[] {
+  return [classifyFlags(typeof flags === 'function' ? 'r' : (flags ?? 'r'))];
+}
+
+function classifyWrite(data: unknown, flags: unknown): Use {
+  const { O_WRONLY, O_CREAT, O_TRUNC } = fs.constants;
+  return flags === 'w' || flags === (O_WRONLY | O_CREAT | O_TRUNC)
+    ? overwriteWith(data)
+    : classifyFlags(flags);
+}
+
 function classifyFlags(flags: unknown): Use {
-  const { O_WRONLY, O_RDWR } = fs.constants;
+  const { O_WRONLY, O_RDWR, O_CREAT, O_APPEND } = fs.constants;
+  if (flags === (O_WRONLY | O_CREAT | O_APPEND)) return 'append';
   if (typeof flags === 'number') return flags & (O_WRONLY | O_RDWR) ? 'change' : 'read';
   if (flags === 'a' || flags === 'as') return 'append';
   return flags === 'r' || flags === 'rs' ? 'read' : 'change';
@@ -239,9 +276,18 @@ function splitLines(content: Buffer): readonly Buffer[] {
   return lines.filter((line) => line !== '').map((line) => Buffer.from(line, 'latin1'));
 }
 
-/** Calls a function of `fs` in any of its three styles, and reports its result. */
+/** Calls a function of `fs` or of its binding in any style, and reports its result. */
 function observeResult(call: Method, args: readonly unknown[], observe: (result: unknown) => void): unknown {
   const callback = args.at(-1);
+  const request: { oncomplete?: Method } = Object(callback);
+  const { oncomplete } = request;
+  if (oncomplete !== undefined) {
+    request.oncomplete = (error, ...results) => {
+      if (!error) observe(results[0]);
+      return oncomplete.call(request, error, ...results);
+    };
+    return call(...args);
+  }
   if (typeof callback === 'function')
     return call(...args.slice(0, -1), (error: unknown, result: unknown) => {
       if (!error) observe(result);

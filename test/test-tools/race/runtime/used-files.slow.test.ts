@@ -5,10 +5,12 @@ import fs from 'node:fs';
 import { appendFile, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { devNull } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { Redis } from 'ioredis';
 import { pino } from 'pino';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type ExploreOptions, explore } from '../../../../src/race.ts';
+import { Redlock } from '../../../../src/redlock.ts';
 import { noVerdictOf, warningOf } from '../../../support/race/warning.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
@@ -106,4 +108,66 @@ it('only warns about a cache that the first schedule fills', async () => {
     await redis.incr('n');
   });
   expect(await warningOf(options)).toContain('only the first schedule wrote');
+});
+
+interface SavedFs {
+  readFile(path: string, encoding: 'utf8'): unknown;
+  writeFile(path: string, data: string): unknown;
+  appendFile(path: string, data: string): unknown;
+  mkdtemp(prefix: string): string | Promise<string>;
+}
+
+describe.each<readonly [string, SavedFs]>([
+  ['destructured from fs/promises', { ...fs.promises }],
+  [
+    'synchronous',
+    {
+      readFile: fs.readFileSync,
+      writeFile: fs.writeFileSync,
+      appendFile: fs.appendFileSync,
+      mkdtemp: fs.mkdtempSync,
+    },
+  ],
+  [
+    'callback-based, as in graceful-fs',
+    {
+      readFile: promisify(fs.readFile),
+      writeFile: promisify(fs.writeFile),
+      appendFile: promisify(fs.appendFile),
+      mkdtemp: promisify(fs.mkdtemp),
+    },
+  ],
+])('functions that were saved before the search (%s)', (_, saved) => {
+  const counter = join(root, 'counter');
+  const increment = async () =>
+    void (await saved.writeFile(counter, `${Number(await saved.readFile(counter, 'utf8')) + 1}`));
+  const setup = () => fs.writeFileSync(counter, '0');
+
+  it('have no verdict on a shared file', async () => {
+    const options = { ...twice((redis) => redis.incr('n').then(increment)), setup };
+    expect(await noVerdictOf(options)).toMatch(/^Can't judge: one caller writes \S+counter and another/);
+  });
+
+  it('finish before the next step', async () => {
+    const options = twice((redis) => new Redlock([redis]).using('counter', increment));
+    const isCounted = () => fs.readFileSync(counter, 'utf8') === '2';
+    const { summary } = await explore({ ...options, setup, ignore: ['*/counter'], finally: isCounted });
+    expect(summary).toMatch(/^all orders; ignored the file/);
+  });
+
+  it('pass with a log, a template and files of their own', async () => {
+    const options = twice(async (redis) => {
+      const n = await redis.incr('n');
+      await saved.appendFile(path('log'), `got ${n}\n`);
+      await saved.readFile(import.meta.filename, 'utf8');
+      await saved.writeFile(join(await saved.mkdtemp(path('own-')), 'n'), `${n}`);
+    });
+    expect((await explore(options)).summary).toBe('all orders');
+  });
+});
+
+it("has no verdict if it can't tell which file a saved function writes", async () => {
+  const write = promisify(fs.writeFile);
+  const options = twice(async (redis) => write(Buffer.from(path('data')), `${await redis.incr('n')}`));
+  expect(await noVerdictOf(options)).toMatch(/can't tell which one|one caller writes/);
 });
