@@ -24,6 +24,8 @@ export interface Host {
    * @param realWorld the prototype through which the calling copy of the package reads real time
    */
   captureContext(realWorld?: object): AsyncContext;
+  /** Receives the name of each typed script that is called, for reports. */
+  nameScript?(sha1: string, name: string): void;
   /** Returns an object that stands for the running process. */
   identifyProcess(): object;
   /** Returns the reasons why a server without a record may wait less than a grace period (lua/locks/check/client.lua). */

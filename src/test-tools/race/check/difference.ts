@@ -57,7 +57,8 @@ function compareWrites(
   return [...new Set([...ones, ...others].map(({ text }) => text).sort())].flatMap((call) => {
     const list = (writes: readonly Write[]) => writes.filter(({ text }) => text === call);
     const [actual, expected] = [list(ones), list(others)];
-    return actual.length === expected.length ? [] : { kind: 'write', call, actual, expected };
+    const isAllowed = expected.length > actual.length && expected.every(({ mayBeMissing }) => mayBeMissing);
+    return actual.length === expected.length || isAllowed ? [] : { kind: 'write', call, actual, expected };
   });
 }
 

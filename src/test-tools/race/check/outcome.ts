@@ -91,7 +91,10 @@ export async function captureOutcome(
     .map((write) => ({ ...write, stepIndex: steps.findIndex((step) => step.write === write) }));
   const refusalKinds = actors.map((actor) => classifyResult(actor, runtime.locks, refused));
   // The reads of a caller that was certainly refused are taken to be only reads.
-  const writesByActor = actors.map((actor) => [...actor.possibleWrites, ...requests.listWrites(actor)]);
+  const writesByActor = actors.map((actor, index) => [
+    ...actor.possibleWrites,
+    ...requests.listWrites(actor, { isRefused: refusalKinds[index] !== undefined }),
+  ]);
   const possibleWrites = writesByActor.flatMap((own, index) =>
     own.filter(({ kind }) => kind !== 'presumed read' || (refusalKinds[index] ?? 'guessed') === 'guessed'),
   );

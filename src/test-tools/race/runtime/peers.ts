@@ -1,7 +1,4 @@
-/**
- * Tells the application under test from the services that it calls, such as a mock server in the same process. A server is the
- * application's once one of its handlers has issued a step. Until then, requests to it are effects (see step/unlisted-requests.ts).
- */
+/** Gives the servers that callers talk to names that last across schedules, and tracks which request a handler is serving. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { AddressInfo, Server } from 'node:net';
 import { isLoopback } from '../../../base/input/loopback.ts';
@@ -16,13 +13,22 @@ export interface Peer {
 /** A client may connect to the address on which a server listens. */
 const WILDCARD_HOSTS = ['0.0.0.0', '::', '[::]'];
 
+/** Leaves out the query, and the parts of the path that may be IDs. */
+export function generalizePath(path: string): string {
+  return path.replace(/\?.*/s, '').replace(/[^/]*\d[^/]*/g, '*');
+}
+
+/** Names the handler of a request, alike on the client and on the server. A server that doesn't speak HTTP/1 has only one. */
+export function nameRoute(peer: Peer, method = '', path = ''): string {
+  return `${peer.name} ${method} ${generalizePath(path)}`;
+}
+
 export class Peers {
+  /** The route whose handler is running. */
+  readonly servedRoute = new AsyncLocalStorage<string>();
   readonly #runtime: RaceRuntime;
-  readonly #roleByName = new Map<string, 'application' | 'service'>();
   /** The servers that have started during the exploration. They may get a new port in each schedule. */
   readonly #nameByServer = new Map<Server, string>();
-  /** The port whose handler is running. */
-  readonly #servedPort = new AsyncLocalStorage<Peer>();
   #setupServerCount = 0;
 
   constructor(runtime: RaceRuntime) {
@@ -37,10 +43,6 @@ export class Peers {
     return { name: `port ${port}`, hasStablePort: true };
   }
 
-  isService({ name }: Peer): boolean {
-    return this.#roleByName.get(name) === 'service';
-  }
-
   /** The servers that callers start count as one, because supertest starts a new one for each request. */
   recordListening(server: Server): void {
     const role = this.#runtime.originActor?.role;
@@ -51,30 +53,7 @@ export class Peers {
     );
   }
 
-  serve<Result>(port: number | undefined, handle: () => Result): Result {
-    return this.#servedPort.run(this.find('localhost', port), handle);
-  }
-
-  /** Like `serve`, for the rest of the current callback. */
-  beginServing(port: number | undefined): void {
-    this.#servedPort.enterWith(this.find('localhost', port));
-  }
-
-  /** Call this from the code that issues a step. */
-  recordStep(): void {
-    const peer = this.#servedPort.getStore();
-    if (peer === undefined) return;
-    this.#runtime.needsRestart ||= this.isService(peer);
-    this.#roleByName.set(peer.name, 'application');
-  }
-
-  /** @param used the peers to which the callers have sent something outside a step */
-  endSchedule(used: Iterable<Peer>): void {
-    for (const { name } of used) {
-      if (this.#roleByName.has(name)) continue;
-      this.#roleByName.set(name, 'service');
-      this.#runtime.needsRestart = true;
-    }
+  endSchedule(): void {
     for (const server of this.#nameByServer.keys()) if (!server.listening) this.#nameByServer.delete(server);
     this.#setupServerCount = 0;
   }

@@ -32,6 +32,7 @@ import { RealIo } from '../runtime/real-io.ts';
 import { watchRealTimers } from '../runtime/real-timers.ts';
 import { UsedFiles } from '../runtime/used-files.ts';
 import { StepInstrumenter } from '../step/instrument.ts';
+import { UNDICI } from '../step/undici.ts';
 import { UnlistedFetch } from '../step/unlisted-fetch.ts';
 import { UnlistedRequests } from '../step/unlisted-requests.ts';
 import { KeyLocks } from './key-locks.ts';
@@ -83,6 +84,7 @@ export class Sandbox {
   readonly #clockPatches = new Patches();
   readonly #clients: SharedClients;
   readonly #clientHooks: LibraryHooks<CommandRouter>;
+  readonly #mockHooks: LibraryHooks<UnlistedRequests>;
   readonly #runningActors = new Set<Actor>();
 
   /** Patches the process's globals. Call `close` to restore them. */
@@ -122,6 +124,7 @@ export class Sandbox {
     this.host.patchNetwork(patches);
     this.io = new RealIo(runtime, patches, (socket) => this.host.hasDiverted(socket));
     this.requests = new UnlistedRequests(runtime, this.io, patches);
+    this.#mockHooks = new LibraryHooks([UNDICI], this.requests, patches);
     this.files = new UsedFiles(runtime, this.ignored, patches);
     this.unlistedFetch = options.hasFaults ? undefined : new UnlistedFetch(this, options.environment);
     this.databases = new Databases(runtime, options);
@@ -151,6 +154,7 @@ export class Sandbox {
     this.#clientHooks.hookLoadedModules();
     // A driver that an application loads on first use may already have run a query.
     if (this.#driverHooks.hookLoadedModules()) this.runtime.needsRestart = true;
+    if (this.#mockHooks.hookLoadedModules()) this.runtime.needsRestart = true;
     if (this.#watchesNodeSqlite || !watchNodeSqlite(this.#queryRouter, this.#patches)) return;
     this.#watchesNodeSqlite = true;
     this.runtime.needsRestart = true;
@@ -189,7 +193,7 @@ export class Sandbox {
     };
     if (actor.role !== 'background') this.#runningActors.add(actor);
     actor.hasStarted = true;
-    actor.onOperation = () => this.io.peers.recordStep();
+    actor.onOperation = (operation) => this.requests.recordStep(actor, operation);
     actor.startedAtMs = runtime.clock.elapsedMs;
     runtime.activeActor = actor;
     runtime

@@ -1,6 +1,6 @@
 /**
- * Describes queries and calls to the objects in the `steps` option. Its guess whether a call changes anything is never
- * used to skip a schedule: the search treats every call as a write.
+ * Describes queries and calls to the objects in the `steps` option. The search never skips a schedule because of its guess
+ * whether a method or a query changes anything.
  */
 import { isError } from '../../../base/error.ts';
 import { formatValue } from '../runtime/format-value.ts';

@@ -18,9 +18,20 @@ import {
   isConnection,
   mayHaveChangedNothing,
 } from './call-description.ts';
+import { describeFenceResult, labelFenceSql } from './fence-sql.ts';
 
 /** All databases and objects in `steps` count as one resource, because two of them may share their data. */
 export const STEPS_RESOURCE = 'databases and `steps`';
+
+/**
+ * Even a SELECT may write, through a function or a view, so every call conflicts with every other. Only unlisted GET and HEAD requests
+ * commute, because HTTP defines those methods as safe.
+ */
+export function recordCall(runtime: RaceRuntime, { footprint }: Step, { isReadRequest = false }): void {
+  footprint[isReadRequest ? 'reads' : 'writes'].add(STEPS_RESOURCE);
+  footprint.potentialWrites.add(STEPS_RESOURCE);
+  runtime.hasReadRequests ||= isReadRequest;
+}
 
 const CRASHED_MESSAGE = 'the caller has crashed';
 
@@ -52,6 +63,7 @@ export class ScheduledCall {
   readonly #actor: Actor;
   readonly #options: CallOptions;
   readonly #stack: CallStack | undefined;
+  readonly #fenceLabel: string | undefined;
   #runningStep: Step | undefined;
   #lastStep: Step | undefined;
   #hasReturned = false;
@@ -65,6 +77,7 @@ export class ScheduledCall {
     this.#actor = actor;
     this.#options = options;
     this.#stack = options.stack ?? runtime.captureStack();
+    this.#fenceLabel = labelFenceSql(runtime, options.description.sql);
     this.promise = new Promise((resolve) => {
       this.#enqueueOperation(options.name, options.description.text, (step) => resolve(this.#invoke(step)));
     });
@@ -83,7 +96,7 @@ export class ScheduledCall {
       predictAccess: () => (this.#runtime.sleepingMethods.get(name) === 'always' ? undefined : { store }),
       stack: this.#stack,
       allowsFault: (fault) => fault === 'lost reply' && call.isWrite && findCallback(args) === undefined,
-      describe: () => text,
+      describe: (options) => (options?.isVerbatim ? text : (this.#fenceLabel ?? text)),
       run: (step) => {
         this.#beginStep(step);
         proceed(step);
@@ -96,9 +109,8 @@ export class ScheduledCall {
     this.#lastStep = step;
     this.#actor.openCalls.add(step);
     this.#runtime.openCallCount++;
-    // Even a SELECT may write, through a function or a view, so every call conflicts with every other.
-    step.footprint.writes.add(STEPS_RESOURCE);
-    step.footprint.potentialWrites.add(STEPS_RESOURCE);
+    const { isUnlisted, description } = this.#options;
+    recordCall(this.#runtime, step, { isReadRequest: isUnlisted === true && !description.isWrite });
   }
 
   #finishStep(reply: () => string): void {
@@ -170,7 +182,9 @@ export class ScheduledCall {
       if (isConnection(result)) onConnection?.(result);
       const summary = summarize === undefined ? result : summarize(result);
       if (given === args) this.#recordWrite(summary);
-      this.#finishCall(() => describeResult(description, summary));
+      this.#finishCall(() =>
+        this.#fenceLabel ? describeFenceResult(summary) : describeResult(description, summary),
+      );
       if (step.fault === 'lost reply')
         throw Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' });
       return result;

@@ -3,7 +3,7 @@
  * repeat, so it is recorded as an uncertain call. A test with faults doesn't use this, so that it has no verdict on a real
  * service: the default check forgives most uncertain calls of a caller that a fault has stopped.
  *
- * Requests to a server in this process are left to unlisted-requests.ts, because it may be the application under test. Only a
+ * Requests to a server in this process are left to unlisted-requests.ts, because its handlers may have steps. Only a
  * request shows whether this process serves a port, so the first one to each port runs unscheduled.
  */
 import { upstashUrlOf } from '../../../embedded/upstash/detect-request.ts';

@@ -1,32 +1,48 @@
 /**
- * Makes the requests that callers send to a service steps, and records them for the default check. It works on the socket, so it
- * covers every client, and mocks such as nock and MSW. The step only holds back the start of a request: the service then
- * answers as part of the caller's code, on the virtual clock.
+ * Records the requests that callers send, for the default check, and makes them steps. It works on the socket, so it covers every
+ * client, and mocks such as nock and MSW. The step only holds back the start of a request: the server then answers as part of the
+ * caller's code, on the virtual clock. A request needs no step of its own if its handler has steps.
  *
- * Only a finished schedule shows which peers are services (see runtime/peers.ts), so the first one that uses each is repeated.
+ * Only a finished schedule shows that, and that a peer is neither a database nor another process. So the first schedule that uses each
+ * peer holds back nothing, and is repeated if it should have.
  */
 import { AsyncResource } from 'node:async_hooks';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import http, { type ClientRequest, type IncomingMessage } from 'node:http';
 import net, { type Socket } from 'node:net';
 import type { Patches } from '../../intercept/base/patches.ts';
-import type { Actor, Step, Write } from '../runtime/actor.ts';
+import type { Actor, Operation, Step, Write } from '../runtime/actor.ts';
 import { formatContent } from '../runtime/format-value.ts';
-import type { Peer } from '../runtime/peers.ts';
+import { generalizePath, nameRoute, type Peer } from '../runtime/peers.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { isIntercepted, type RealIo } from '../runtime/real-io.ts';
 import { type CallDescription, describeHttpRequest } from './call-description.ts';
-import { STEPS_RESOURCE } from './scheduled-call.ts';
+import { recordCall } from './scheduled-call.ts';
 
 type Chunk = { readonly chunk: string | Uint8Array; readonly encoding: BufferEncoding };
 
 /** Everything that a caller writes to a socket until the peer replies. */
 interface Request {
   readonly actor: Actor;
+  /** Undefined if a mock has answered without one. */
+  readonly socket: Socket | undefined;
+  readonly peer: Peer;
+  readonly route: string;
+  /** Whether a server's handler has sent it. */
+  readonly isNested: boolean;
   readonly chunks: Buffer[];
   describe(): CallDescription;
   isHeld?: boolean;
   reply?: string;
+  /** Whether the server has answered, with a status below 400. */
+  wasAccepted?: boolean;
+}
+
+interface HiddenRequest {
+  readonly socket?: Socket;
+  readonly method: string;
+  readonly url: string;
+  readonly body?: string;
 }
 
 interface HeldRequest {
@@ -43,7 +59,12 @@ export class UnlistedRequests {
   readonly #io: RealIo;
   #requests: Request[] = [];
   readonly #lastRequestBySocket = new Map<Socket, Request>();
-  readonly #peerBySocket = new Map<Socket, Peer>();
+  /** The routes whose handlers have issued a step. */
+  readonly #routesWithSteps = new Set<string>();
+  /** Those routes as they were when each peer was first used. Which requests are steps must not change during a search. */
+  readonly #unheldRoutesByPeer = new Map<string, ReadonlySet<string>>();
+  /** The actors that have issued a step outside a server's handler. */
+  readonly #actorsWithOwnSteps = new WeakSet<Actor>();
   readonly #writtenSockets = new WeakSet<object>();
   /** The sockets on which a mock passes requests on to a server. Those have been recorded already. */
   readonly #forwardingSockets = new WeakSet<Socket>();
@@ -60,7 +81,8 @@ export class UnlistedRequests {
       });
     patches.intercept(net.Socket.prototype, 'push', (original, socket: Socket, args) => {
       const request = this.#lastRequestBySocket.get(socket);
-      if (request !== undefined && !request.isHeld) request.reply ??= describeReply(args[0]);
+      if (request !== undefined && !request.isHeld && request.reply === undefined)
+        Object.assign(request, readReply(args[0]));
       return original.apply(socket, args);
     });
     patches.intercept(http.Agent.prototype, 'addRequest', (original, agent, args) =>
@@ -71,30 +93,63 @@ export class UnlistedRequests {
     this.#watchHiddenRequests(patches);
   }
 
-  /** Lists the requests that an actor has sent in this schedule. */
-  listWrites(actor: Actor): readonly Write[] {
-    return this.#requests
-      .filter((request) => request.actor === actor && !request.isHeld)
-      .map((request) => request.describe())
-      .map(({ text, callName, isWrite }) => {
-        const kind = isWrite ? 'uncertain call' : 'presumed read';
-        return { kind, text, callName, mayBeHarmless: true, isUnlisted: true };
-      });
+  /** Call this from the code that issues a step. */
+  recordStep(actor: Actor, operation: Operation | undefined): void {
+    if (operation?.queueOwner === this) return;
+    const route = this.#io.peers.servedRoute.getStore();
+    if (route !== undefined) this.#routesWithSteps.add(route);
+    else this.#actorsWithOwnSteps.add(actor);
+  }
+
+  /**
+   * Lists the requests that an actor has sent in this schedule.
+   *
+   * If all its steps are those of handlers, as with supertest, its requests are the calls under test, and their effects are compared
+   * anyway. A schedule may then change what it asks, and it may poll, or retry after an error. But no accepted write may be added.
+   */
+  listWrites(actor: Actor, { isRefused }: { readonly isRefused: boolean }): readonly Write[] {
+    const requests = this.#countedRequests.filter((request) => request.actor === actor && !request.isHeld);
+    const hasSteps = ({ route }: Request) => this.#routesWithSteps.has(route);
+    const onlySendsRequests = !this.#actorsWithOwnSteps.has(actor) && requests.some(hasSteps);
+    return requests.flatMap((request): Write | [] => {
+      const { text, callName, isWrite } = request.describe();
+      const kind = isWrite ? 'uncertain call' : 'presumed read';
+      const write = { kind, text, callName, mayBeHarmless: true, isUnlisted: true } as const;
+      if (!onlySendsRequests || request.isNested || (isWrite && !hasSteps(request))) return write;
+      if (isRefused || !request.wasAccepted || (!isWrite && hasSteps(request))) return [];
+      return { ...write, text: callName.replace(/\/.*/s, generalizePath), mayBeMissing: true };
+    });
+  }
+
+  /** Leaves out the traffic of Redis clients, database drivers and other processes. */
+  get #countedRequests(): readonly Request[] {
+    return this.#requests.filter(({ socket }) => socket === undefined || !this.#io.accountsFor(socket));
+  }
+
+  #isStep(peer: Peer, route: string): boolean {
+    return this.#unheldRoutesByPeer.get(peer.name)?.has(route) === false && !this.#runtime.omitsExtraSteps;
   }
 
   endSchedule(): void {
-    const used = [...this.#peerBySocket].filter(([socket]) => !this.#io.accountsFor(socket));
-    this.#io.peers.endSchedule(used.map(([, peer]) => peer));
+    const first = this.#countedRequests.filter(({ peer }) => !this.#unheldRoutesByPeer.has(peer.name));
+    for (const { peer, route } of first) {
+      this.#unheldRoutesByPeer.set(peer.name, new Set(this.#routesWithSteps));
+      this.#runtime.needsRestart ||= this.#isStep(peer, route);
+    }
+    this.#io.peers.endSchedule();
     // The request of a stopped worker is never sent, and must not keep the process alive.
     for (const [socket, { isHeld }] of this.#lastRequestBySocket) if (isHeld) socket.unref();
     this.#requests = [];
     this.#lastRequestBySocket.clear();
-    this.#peerBySocket.clear();
   }
 
   get #sender(): Actor | undefined {
     const { scheduledActor, originActor } = this.#runtime;
     return scheduledActor === originActor ? scheduledActor : undefined;
+  }
+
+  get #isInHandler(): boolean {
+    return this.#io.peers.servedRoute.getStore() !== undefined;
   }
 
   get #hasOpenMockedRequest(): boolean {
@@ -112,13 +167,9 @@ export class UnlistedRequests {
       this.#hasMockedSockets = this.#runtime.needsRestart = true;
     const last = this.#lastRequestBySocket.get(socket);
     const isContinued = last !== undefined && last.reply === undefined;
-    const request = isContinued ? last : this.#beginRequest(socket);
-    request?.chunks.push(
-      ...chunks.map(({ chunk, encoding }) =>
-        typeof chunk === 'string' ? Buffer.from(chunk, encoding) : Buffer.from(chunk),
-      ),
-    );
-    if (request === undefined || isContinued || this.#hasMockedSockets || this.#runtime.omitsExtraSteps)
+    if (isContinued) last.chunks.push(...chunks.map(toBuffer));
+    const request = isContinued ? undefined : this.#beginRequest(socket, chunks);
+    if (request === undefined || this.#hasMockedSockets || !this.#isStep(request.peer, request.route))
       return send();
     request.isHeld = true;
     this.#io.stopAwaitingReply(socket);
@@ -132,16 +183,17 @@ export class UnlistedRequests {
     });
   }
 
-  #beginRequest(socket: Socket): Request | undefined {
+  #beginRequest(socket: Socket, written: readonly Chunk[]): Request | undefined {
     const actor = this.#sender;
     const target = actor && this.#io.findTarget(socket);
     if (actor === undefined || target === undefined || this.#io.accountsFor(socket)) return undefined;
     const peer = this.#io.peers.find(target.host, target.port);
-    this.#peerBySocket.set(socket, peer);
-    if (!this.#io.peers.isService(peer)) return undefined;
     const origin = formatOrigin(target.host, target.port, peer);
-    const chunks: Buffer[] = [];
-    const request = { actor, chunks, describe: () => describeBytes(Buffer.concat(chunks), origin) };
+    const chunks = written.map(toBuffer);
+    const [, method, path] = REQUEST_HEAD_PATTERN.exec(Buffer.concat(chunks).toString('latin1')) ?? [];
+    const describe = () => describeBytes(Buffer.concat(chunks), origin);
+    const route = nameRoute(peer, method, path);
+    const request = { actor, socket, peer, route, isNested: this.#isInHandler, chunks, describe };
     this.#requests.push(request);
     this.#lastRequestBySocket.set(socket, request);
     return request;
@@ -153,8 +205,7 @@ export class UnlistedRequests {
     const { callName, isWrite } = request.describe();
     const send = AsyncResource.bind(request.send);
     const run = (step: Step) => {
-      step.footprint.writes.add(STEPS_RESOURCE);
-      step.footprint.potentialWrites.add(STEPS_RESOURCE);
+      recordCall(this.#runtime, step, { isReadRequest: !isWrite });
       step.hasWritten = isWrite;
       step.describeReply = () => request.readReply() ?? 'sent';
       actor.activityCount++;
@@ -177,7 +228,8 @@ export class UnlistedRequests {
   #addRequest(request: ClientRequest, port: number, send: () => unknown): unknown {
     const actor = this.#sender;
     const peer = this.#io.peers.find(request.host, port);
-    const isStep = this.#hasMockedSockets && this.#io.peers.isService(peer) && !this.#runtime.omitsExtraSteps;
+    const isStep =
+      this.#hasMockedSockets && this.#isStep(peer, nameRoute(peer, request.method, request.path));
     if (actor === undefined || !isStep) return send();
     const response = () => (request as { readonly res?: IncomingMessage }).res;
     return this.#hold(actor, {
@@ -188,17 +240,22 @@ export class UnlistedRequests {
     });
   }
 
-  /** HTTP/2 and older mocking libraries bypass a socket's methods. Their requests are compared without a body, and aren't steps. */
+  /** Records a request that bypasses a socket's methods. It isn't a step. */
+  recordHiddenRequest(request: HiddenRequest, actor = this.#sender): void {
+    const { socket, method, url, body } = request;
+    if (actor === undefined || actor.hasRunEnded || !URL.canParse(url)) return;
+    const { hostname, port, pathname, search } = new URL(url);
+    const peer = this.#io.peers.find(hostname, Number(port));
+    const origin = formatOrigin(hostname, Number(port || 80), peer);
+    const describe = () => describeHttpRequest(method, origin + pathname + search, body);
+    const [route, isNested] = [nameRoute(peer), this.#isInHandler];
+    this.#requests.push({ actor, socket, peer, route, isNested, chunks: [], describe, wasAccepted: true });
+  }
+
+  /** The requests of HTTP/2 and of older mocking libraries are compared without a body. */
   #watchHiddenRequests(patches: Patches): void {
-    const record = (actor: Actor | undefined, socket: Socket, method: string, url: string) => {
-      if (actor === undefined || actor.hasRunEnded || !URL.canParse(url)) return;
-      const { hostname, port, pathname, search } = new URL(url);
-      const peer = this.#io.peers.find(hostname, Number(port));
-      this.#peerBySocket.set(socket, peer);
-      const describe = () =>
-        describeHttpRequest(method, formatOrigin(hostname, Number(port || 80), peer) + pathname + search);
-      if (this.#io.peers.isService(peer)) this.#requests.push({ actor, chunks: [], describe });
-    };
+    const record = (actor: Actor | undefined, socket: Socket, method: string, url: string) =>
+      actor && this.recordHiddenRequest({ socket, method, url }, actor);
     const senderByRequest = new WeakMap<ClientRequest, Actor | undefined>();
     const listeners = {
       'http.client.request.created': ({ request }: { request: ClientRequest }) =>
@@ -248,7 +305,12 @@ function describeBytes(data: Buffer, origin: string): CallDescription {
   return describeHttpRequest(method, url, formatContent(Buffer.from(content, 'latin1')));
 }
 
-function describeReply(data: unknown): string {
-  if (data === null) return 'closed';
-  return /^HTTP\/1\.[01] \d+/.exec(String(data))?.[0].replace(/\/\S+/, '') ?? 'answered';
+function readReply(data: unknown): Pick<Request, 'reply' | 'wasAccepted'> {
+  const status = /^HTTP\/1\.[01] (\d+)/.exec(String(data))?.[1];
+  if (status === undefined) return { reply: data === null ? 'closed' : 'answered' };
+  return { reply: `HTTP ${status}`, wasAccepted: Number(status) < 400 };
+}
+
+function toBuffer({ chunk, encoding }: Chunk): Buffer {
+  return typeof chunk === 'string' ? Buffer.from(chunk, encoding) : Buffer.from(chunk);
 }

@@ -12,6 +12,8 @@ import { noVerdictOf } from '../../../support/race/warning.ts';
 
 type Send = (url: string) => Promise<unknown>;
 
+/** It arrives in several pieces, so that a handler which waits for it loses its async context. */
+const LARGE_BODY = 'x'.repeat(100_000);
 const require = createRequire(import.meta.url);
 const twice = (call: (redis: Redis) => unknown): ExploreOptions => ({
   clients: [call, call],
@@ -126,30 +128,110 @@ describe('a mock server in this process', () => {
   });
 });
 
-it.each([
+describe.each([
   ['one server', false],
-  ['a server for each request', true],
-])(
-  "doesn't compare the requests to the application on %s, although only some run a step",
-  async (_, isPerRequest) => {
+  ['a server for each request, as with supertest', true],
+])('an application on %s', (_, isPerRequest) => {
+  type Visit = (path: string, method?: string) => Promise<number>;
+  type Handler = (redis: Redis, visit: Visit) => Promise<number>;
+
+  /** @param handlers return the status of the response */
+  async function prepare(handlers: Readonly<Record<string, Handler>>, call: (visit: Visit) => unknown) {
     let client: Redis;
-    const app: http.RequestListener = async ({ url }, response) =>
-      response.end(url?.endsWith('health') ? 'ok' : String(await client.incr('n')));
+    const app: http.RequestListener = (request, response) =>
+      request
+        .resume()
+        .on('end', async () => response.writeHead(await handlers[request.url ?? '']!(client, visit)).end());
     const sharedUrl = await serve(http.createServer(app));
-    const visit = async (suffix: string) => {
+    const visit: Visit = async (path, method = 'POST') => {
       const own = isPerRequest ? http.createServer(app) : undefined;
-      const text = await withFetch((own ? await listen(own) : sharedUrl) + suffix);
+      const request = http.request(new URL(path, own ? await listen(own) : sharedUrl), { method });
+      const [response] = await once(request.end(method === 'POST' ? LARGE_BODY : ''), 'response');
+      await response.toArray();
       own?.close().closeAllConnections();
-      return text;
+      return response.statusCode;
     };
-    // One at a time, both callers check the health once.
-    const call = async () =>
-      void (Number(await visit('')) + 1 === Number(await visit('')) && (await visit('/health')));
-    expect((await explore({ ...twice(call), setup: (redis) => void (client = redis) })).summary).toBe(
-      'all orders',
+    return { ...twice(() => call(visit)), setup: (redis: Redis) => void (client = redis) };
+  }
+
+  const countUnlessBusy: Handler = async (redis) => {
+    if (!(await redis.set('lock', 1, 'NX'))) return 409;
+    await redis.multi().incr('n').del('lock').exec();
+    return 200;
+  };
+
+  it.each<readonly [string, (visit: Visit) => unknown]>([
+    ['is refused', (visit) => visit('/count')],
+    ['is refused after it has logged in', (visit) => visit('/login').then(() => visit('/count'))],
+    [
+      'retries after an error',
+      async (visit) => {
+        while ((await visit('/count')) === 409) await new Promise((wake) => setTimeout(wake, 10));
+      },
+    ],
+    [
+      'checks the health unless it is refused',
+      async (visit) => ((await visit('/count')) === 409 ? 409 : visit('/health', 'GET')),
+    ],
+  ])('passes if a caller %s', async (_, call) => {
+    const handlers: Record<string, Handler> = {
+      '/count': countUnlessBusy,
+      '/login': (redis) => redis.get('user').then(() => 200),
+      '/health': async () => 200,
+    };
+    const options = await prepare(handlers, call);
+    expect((await explore({ ...options, refused: (status) => status === 409 })).summary).toBe('all orders');
+  });
+
+  const pay: Handler = async (redis, visit) => {
+    if (!(await redis.exists('paid'))) await visit('/charge').then(() => redis.set('paid', 1));
+    return 200;
+  };
+
+  it.each<readonly [string, Record<string, Handler>, (visit: Visit) => unknown]>([
+    [
+      'a handler sends to a mock route',
+      { '/pay': pay, '/charge': async () => 200 },
+      (visit) => visit('/pay'),
+    ],
+    [
+      'a handler sends to a route that reads Redis',
+      { '/pay': pay, '/charge': (redis) => redis.get('key').then(() => 200) },
+      (visit) => visit('/pay'),
+    ],
+    [
+      'the callers send to a route that marks the order',
+      {
+        '/paid': async (redis) => ((await redis.exists('paid')) ? 200 : 404),
+        '/charge': (redis) => redis.set('paid', 1).then(() => 200),
+      },
+      async (visit) => void ((await visit('/paid', 'GET')) === 404 && (await visit('/charge'))),
+    ],
+  ])('shows a double charge that %s', async (_, handlers, call) => {
+    expect(await noVerdictOf(await prepare(handlers, call))).toMatch(
+      /^Can't judge: POST \S+\/charge .*runs twice/,
     );
-  },
-);
+  });
+});
+
+it('shows a double charge to a mock that reads Redis', async () => {
+  let client: Redis;
+  const url = await serve(http.createServer((_, response) => client.get('key').then(() => response.end())));
+  await expectVerdicts(() => withFetch(url), { setup: (redis) => void (client = redis) });
+});
+
+it('needs few schedules for requests that only read', async () => {
+  const url = await serve(http.createServer((_, response) => response.end()));
+  const call = async (redis: Redis) => {
+    await redis.incr('before');
+    for (let at = 0; at < 5; at++) await (await fetch(url)).text();
+    await redis.incr('after');
+  };
+  const { isComplete, tried } = await explore({ clients: [call, call] });
+  expect(isComplete).toBe(true);
+  // The seven steps of two callers have 3,432 interleavings.
+  expect(tried).toBeLessThan(200);
+});
 
 describe.each<readonly [string, (url: string) => () => void]>([
   [
