@@ -74,7 +74,7 @@ const RESTRICTED: readonly (readonly [code: RegExp, files: RegExp, instead: stri
   ],
   [
     /\bHOST_KEY\b|\bfindInstalledHost\b|'tidelock\.host'/,
-    /^base\/host\/|^test-tools\/|\/wiring\/host\.ts$|\/library-loader\.ts$/,
+    /^base\/host\/|^test-tools\/|\/wiring\/host\.ts$|\/(library-loader|define-script)\.ts$/,
     'take what you need from the Host that wiring/ has resolved',
   ],
   [
@@ -119,6 +119,7 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'base/memory/buffer-pool.ts bufferPool': 'spare memory, whose contents are never read',
   'base/memory/heap.ts collector': "V8's heap, which all engines share",
   'test-tools/race/environment.ts firstCallByTest': 'one entry for each test, held weakly',
+  'test-tools/intercept/redis/node-redis.ts movingSockets': 'one entry for each socket, held weakly',
   'test-tools/race/missing-await.ts ownJestHandlers': "the handlers that it has added to the process's Jest",
   'test-tools/race/missing-await.ts testsBySearch': 'the searches that are running in the process',
   'base/structs/hash-table/hash.ts seedOfProcess': 'a random number that has no visible effect',

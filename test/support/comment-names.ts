@@ -19,7 +19,7 @@ const OTHER_NAMES = `
   surrogateescape domain nanoid Db globalTeardown moduleNameMapper toStrictEqual GlideClusterClient defaultDecoder AppendLine
   scriptLoad functionLoad evalWriteAsync shop shop__1a2b3c4d5e6f maxmemoryPolicy appendOnly userId order_id jid paid rateKey
   workerKey RATE_KEY DROP_LOCK TAKE_TOKEN takeToken takeTOKEN abbbaa getRootProject createVitest MOVING camelCase reserveClient
-  PostgresDialect findOrCreate pipelining withReplicas returnsRow exactOptionalPropertyTypes SuppressedError`;
+  PostgresDialect findOrCreate pipelining withReplicas returnsRow exactOptionalPropertyTypes SuppressedError MockAgent noexec`;
 
 /** @param otherCode more text whose words count as existing, such as the Lua scripts */
 export function findStaleNames(

@@ -1,7 +1,7 @@
 /** Reaches Node's native layer below `node:fs`, which even the functions that were saved before an exploration go through. */
 import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import { Patches } from '../../intercept/base/patches.ts';
-import type { RaceRuntime } from './race-runtime.ts';
+import type { RaceRuntime } from '../runtime/race-runtime.ts';
 
 /** A job opens, reads or writes, and closes a file in one trip to the thread pool. */
 interface FileJob {

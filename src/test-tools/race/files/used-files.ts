@@ -10,12 +10,12 @@ import { fileURLToPath } from 'node:url';
 import { isThenable } from '../../../base/input/value-kind.ts';
 import type { Method, Patches } from '../../intercept/base/patches.ts';
 import { WRAPPER_PREFIX } from '../../testing/guard/flags.ts';
-import type { Actor, Write } from './actor.ts';
-import { formatContent } from './format-value.ts';
+import type { Actor, Write } from '../runtime/actor.ts';
+import { formatContent } from '../runtime/format-value.ts';
+import type { Gap } from '../runtime/gap.ts';
+import type { IgnoredData } from '../runtime/ignored-data.ts';
+import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { findFsBinding, watchFileJobs } from './fs-binding.ts';
-import type { Gap } from './gap.ts';
-import type { IgnoredData } from './ignored-data.ts';
-import type { RaceRuntime } from './race-runtime.ts';
 
 /** Two uses commute if they are equal, unless they are a `change`. `list` is a read of a directory's entries. */
 type Use = 'read' | 'list' | 'append' | 'change' | `overwrite with ${string}`;
