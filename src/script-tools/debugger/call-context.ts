@@ -19,6 +19,15 @@ export interface CallContext {
   readonly random?: RandomState | undefined;
   /** The server's settings that differ from the defaults. */
   readonly config?: Readonly<Record<string, unknown>> | undefined;
+  /** Set unless the server is a standalone master that accepts writes. */
+  readonly restrictions?: Restrictions | undefined;
+}
+
+export interface Restrictions {
+  readonly writeError?: string | undefined;
+  /** The ranges of hash slots that belong to other cluster nodes, and the error for their keys. */
+  readonly foreignSlots?: readonly (readonly [from: number, to: number])[];
+  readonly foreignKeyError?: string | undefined;
 }
 
 /** Returns a phrase such as `read-only, in database 3`, or an empty string for an ordinary call. */

@@ -15,6 +15,7 @@ import type { DebugDataset } from '../../embedded/scripting/debugger/replay.ts';
 import type { HostCommand, ScriptHost } from '../../embedded/scripting/host.ts';
 import { openCallerSession } from './apply-context.ts';
 import type { CallContext } from './call-context.ts';
+import { checkRestrictions } from './restriction.ts';
 
 /** The caller, and the restrictions that result from its command and the script's flags. */
 export interface ScriptCallContext extends CallContext {
@@ -85,12 +86,17 @@ class NonAtomicScriptHost implements ScriptHost {
   readonly #caller: ScriptCommandRunner;
   readonly #callerSession: Session;
   readonly scriptSession: Session;
+  readonly #restrictions: CallContext['restrictions'];
   readonly #clock = new RealWorld();
   readonly #print: (text: string) => void;
 
   constructor(core: Core, context: ScriptCallContext, print: (text: string) => void) {
     this.#core = core;
     this.#print = print;
+    // A read-only script gets its own error for a write.
+    const { restrictions, mode } = context;
+    this.#restrictions =
+      mode.readonly && restrictions ? { ...restrictions, writeError: undefined } : restrictions;
     const { ctx } = core.executor;
     this.#caller = new ScriptCommandRunner(core, ctx);
     this.#callerSession = openCallerSession(core, SYNCHRONOUS_PEER, context);
@@ -109,6 +115,9 @@ class NonAtomicScriptHost implements ScriptHost {
   }
 
   call(argv: readonly ByteString[], resp: 2 | 3): Reply {
+    const refusal =
+      this.#restrictions && checkRestrictions(this.#restrictions, this.#caller.findCommand(argv[0]!), argv);
+    if (refusal !== undefined) return (this.#caller.lastRejection = refusal);
     let reply: Reply = null;
     const { executor } = this.#core;
     // Two hosts may take turns on one engine.

@@ -20,6 +20,7 @@ import { ReplyDecoder } from '../../embedded/wire/reply-decoder.ts';
 import { applyEffects } from './apply-effects.ts';
 import type { CallContext } from './call-context.ts';
 import { CallDirectory } from './call-directory.ts';
+import { readRestrictions } from './restriction.ts';
 
 export interface ForwardedCall {
   readonly kind: CalledScript['kind'];
@@ -87,6 +88,7 @@ export function toForwardedCall(
       isUpstash: ctx.client.isUpstash,
       random: random.state,
       config: { ...core.config, ...DEBUG_COPY_SETTINGS },
+      restrictions: readRestrictions(core),
     },
     ...(release !== undefined && { compat: server }),
   };

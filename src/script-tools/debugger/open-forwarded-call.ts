@@ -52,8 +52,12 @@ export async function loadCallData(
   }
 }
 
-/** Returns the reply and effects of a script that has finished. */
-export function outcomeOf({ reply = null, effects }: ScriptDebugger): CallOutcome {
+/**
+ * Returns a script's reply and effects, or undefined if its engine must run it. That is so if the script hasn't finished,
+ * or if the user hasn't altered it and the copy only approximates the server, as for a replica or a cluster node.
+ */
+export function outcomeOf({ reply, effects, context, isAltered }: ScriptDebugger): CallOutcome | undefined {
+  if (reply === undefined || (context.restrictions !== undefined && !isAltered)) return undefined;
   const writer = new ReplyWriter();
   writer.write(reply, 3);
   return { reply: fromBuffer(writer.take()), effects };

@@ -73,6 +73,8 @@ export class ScriptDebugger {
   readonly #data: EngineDebugDataset;
   readonly #isWrite: WritePredicate;
   readonly navigator: Navigator;
+  /** Whether the user has run code or a write command at a pause. */
+  isAltered = false;
 
   /** @param print receives the output of `redis.debug` */
   constructor(
@@ -242,6 +244,7 @@ export class ScriptDebugger {
   /** Executes code at the current line. It may assign to the variables of the stack frame at `level`. */
   execute(text: string, level = 0): ShownResult {
     const expression = new Expression(text);
+    this.isAltered = true;
     return this.#toShownResult(
       this.#debuggee.runAction((vm, call) =>
         catchAsEvaluation(vm, () => expression.execute(vm, callStackOf(call)[level])),
@@ -267,6 +270,7 @@ export class ScriptDebugger {
     const isRecorded = this.#isWrite(argv) || (pausedAt !== undefined && argv[0]?.toLowerCase() === 'select');
     if (!isRecorded) return formatPlainReply(this.#debuggee.runReadOnlyCommand(argv), 2);
     if (pausedAt === undefined) return `(error) ${ALREADY_FINISHED}`;
+    this.isAltered = true;
     this.#debuggee.runAction((vm) => callCommand(vm, argv));
     const [call] = this.#debuggee.callsFrom(callCount);
     return call === undefined ? '' : formatPlainReply(call.reply, 2);

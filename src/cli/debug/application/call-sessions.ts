@@ -110,9 +110,7 @@ export class CallSessions {
       const ending =
         script.reply === undefined ? await this.#notifyStopped(listener, script, reason) : 'continue';
       this.#recordMatchedBreakpoints(opened);
-      // If the user quit or detached before the script finished, send no outcome, so that the calling process runs the
-      // script itself.
-      this.#queue.answer(call, script.reply === undefined ? undefined : outcomeOf(script));
+      this.#queue.answer(call, outcomeOf(script));
       return ending;
     } finally {
       await close();

@@ -26,6 +26,7 @@ import type {
   ShownVariable,
 } from '../../../script-tools/debugger/script-debugger.ts';
 import { isJavaScriptFile } from '../../../script-tools/project/embedded/source/script-selector.ts';
+import { typeName } from '../../../vm/index.ts';
 import { describeScriptReply } from '../target/script-reply.ts';
 
 /** Lines shown before and after the current one. */
@@ -102,7 +103,7 @@ export class View {
     this.print(fromText(where), 'quiet');
     this.printSource(script, origin, CONTEXT_LINES);
     this.#printLastItems(
-      script.variablesOf().filter(({ text }) => !text.startsWith('"function@')),
+      script.variablesOf().filter(({ value }) => typeName(value) !== 'function'),
       'print',
       (variable) => this.printVariable(variable),
     );
