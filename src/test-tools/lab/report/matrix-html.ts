@@ -4,6 +4,7 @@
  */
 import { escapeMarkup } from '../../../base/markup/escape.ts';
 import { THEME_CSS } from '../../../base/markup/theme.ts';
+import { formatCount } from '../story/count.ts';
 import { type Cell, describeFailure, MATRIX_LEGEND, type MatrixRow, matrixOf } from './matrix.ts';
 import type { LibraryTally } from './tally.ts';
 
@@ -34,7 +35,7 @@ code{display:block;margin-top:4px;color:var(--dim);font-size:12px;max-height:90p
 export function matrixHtml(tallies: readonly LibraryTally[]): string {
   const heads = tallies.map(
     ({ library, runs, acquisitions }) =>
-      `<th scope="col">${escapeMarkup(library)}<small>${runs} runs, ${acquisitions} acquisitions</small></th>`,
+      `<th scope="col">${escapeMarkup(library)}<small>${formatCount(runs, 'run')}, ${formatCount(acquisitions, 'acquisition')}</small></th>`,
   );
   return `<!doctype html>
 <html lang="en">

@@ -1,5 +1,6 @@
 /** Builds the table of guarantees and libraries, which the Markdown and HTML reports then format. */
 import { describeAssumptions, type GuaranteeName } from '../check/guarantee/violation.ts';
+import { formatCount } from '../story/count.ts';
 import { replaceIdsWithNames } from '../story/display-name.ts';
 import type { Failure, LibraryTally, Outcome } from './tally.ts';
 
@@ -42,8 +43,8 @@ function cellOf({ promises, runs }: LibraryTally, guarantee: GuaranteeName): Cel
     unpromised: '–',
     kept: 'kept',
     undecided: 'undecided',
-    outside: `excused in ${outside} of ${runs} runs`,
-    inside: `violated in ${inside} of ${runs} runs`,
+    outside: `excused in ${outside} of ${formatCount(runs, 'run')}`,
+    inside: `violated in ${inside} of ${formatCount(runs, 'run')}`,
   }[outcome];
   return { outcome, text, ...(first !== undefined && { firstFailure: first }) };
 }
