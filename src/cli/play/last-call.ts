@@ -29,8 +29,8 @@ class CallCapturer implements DebuggerFrontEnd {
     return {
       print: () => {},
       onStopped: async (script) => {
-        runToEnd(script);
-        const hasFailed = script.reply instanceof ErrorReply;
+        runToEnd(script, source.label);
+        const hasFailed = script.reply === undefined || script.reply instanceof ErrorReply;
         if (hasFailed || this.capturedCall?.hasFailed !== true)
           this.capturedCall = { call, source, snapshotBytes: readFileSync(call.snapshotPath), hasFailed };
         return 'continue';
@@ -39,9 +39,16 @@ class CallCapturer implements DebuggerFrontEnd {
   }
 }
 
-function runToEnd(script: ScriptDebugger): void {
+const SLOW_SCRIPT_MS = 1000;
+
+function runToEnd(script: ScriptDebugger, label: string): void {
   const slices = script.runForwardInSlices(Number.POSITIVE_INFINITY);
-  while (slices.next().done !== true);
+  let reportAtMs = performance.now() + SLOW_SCRIPT_MS;
+  while (slices.next().done !== true) {
+    if (performance.now() < reportAtMs) continue;
+    console.error(`Waiting for ${label}, which has run for over a second. It may contain an infinite loop.`);
+    reportAtMs = Number.POSITIVE_INFINITY;
+  }
 }
 
 /** The file in which the captured call is saved for `tidelock play --last`. */

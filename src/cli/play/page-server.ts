@@ -2,7 +2,8 @@
  * Serves the playground to browsers on this machine. It listens only on 127.0.0.1, requires an unguessable token in the
  * path, and checks the Host header to prevent DNS rebinding.
  */
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -35,6 +36,8 @@ export interface PageResponse {
 
 export interface PageOptions {
   readonly port: number;
+  /** With port 0, a target gets the same port each time if that is free, because a tab stores its edits by port. */
+  readonly target?: string;
   /**
    * Handles requests for anything but the page's static files. Resolves to undefined for a path that it doesn't handle.
    */
@@ -43,6 +46,8 @@ export interface PageOptions {
 
 const HOST = '127.0.0.1';
 const TOKEN_BYTES = 16;
+/** These are below the ports that systems assign, and browsers block none of them. */
+const USUAL_PORTS = { first: 17_000, count: 9_000 };
 
 /**
  * Content security policies. The page allows inline `style` attributes, because browsers add them while the user types.
@@ -87,9 +92,12 @@ const COMMON_HEADERS = {
 export async function servePage(directory: string, options: PageOptions): Promise<PageServer> {
   const token = randomBytes(TOKEN_BYTES).toString('hex');
   const server = createServer((request, response) => void reply(request, response));
-  await new Promise<void>((resolve, reject) =>
-    server.once('error', reject).listen(options.port, HOST, resolve),
-  );
+  const listen = (port: number) => once(server.listen(port, HOST), 'listening');
+  if (options.port !== 0 || options.target === undefined) await listen(options.port);
+  else {
+    const hash = createHash('sha1').update(options.target).digest().readUInt32BE();
+    await listen(USUAL_PORTS.first + (hash % USUAL_PORTS.count)).catch(() => listen(0));
+  }
   const { port } = server.address() as AddressInfo;
   const hosts = [`${HOST}:${port}`, `localhost:${port}`];
 

@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { toText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
@@ -40,6 +41,7 @@ export async function play(operands: readonly string[], options: PlayOptions): P
   const handleRequest = link === undefined ? await createRequestHandler(operands, options) : undefined;
   const server = await servePage(playgroundDirectory(), {
     port,
+    target: resolve(argument),
     ...(handleRequest !== undefined && { handleRequest }),
   }).catch((error: unknown) => {
     throw new Error(`cannot use port ${port}: ${describeSystemError(error)}`);
@@ -85,9 +87,10 @@ export async function createRequestHandler(
       {
         input,
         files: (await files?.remainingPaths()) ?? [],
+        root: pathToFileURL('./').href,
         ...(dataset !== undefined && { dataset }),
       },
-      [process.cwd(), operands, data, before],
+      [resolve(argument ?? ''), operands.slice(1), data, before],
     );
 }
 

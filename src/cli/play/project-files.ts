@@ -71,7 +71,7 @@ export class ProjectFiles {
     const sample = query.has('sample') && {
       sample: guessSampleInput(fromText(shown.text), this.#hasUserData),
     };
-    return jsonResponse({ ...shown, ...sample });
+    return jsonResponse({ ...shown, ...sample, paths });
   }
 
   /** Returns why a path that isn't one of the project's own files can't be opened. A link must stay in the directory. */

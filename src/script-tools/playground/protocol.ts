@@ -8,6 +8,8 @@ import type { FileFormat } from './encode-text.ts';
 /** Everything that determines the result of a run. */
 export interface Input {
   readonly script: string;
+  /** The line ending of a recorded script, unless it is LF. `script` always has LF. */
+  readonly lineEnding?: string | undefined;
   /** The function to call, if the script is a function library. */
   readonly functionName: string;
   /** The keys, separated and quoted as in redis-cli. `args` has the same format. */
@@ -53,6 +55,8 @@ export interface Project {
   readonly id?: string;
   /** The paths of scripts that can be opened and saved. */
   readonly files: readonly string[];
+  /** The URL of the directory that those paths are relative to. */
+  readonly root?: string;
   /** The script, keys and arguments to open first. */
   readonly input?: Partial<Input>;
   readonly dataset?: Dataset;
@@ -75,6 +79,8 @@ export interface DiskFile {
   readonly readOnlyReason?: string | undefined;
   /** A made-up call of the script, if the page has asked for one. */
   readonly sample?: Partial<Input>;
+  /** The project's files at the time of a read. */
+  readonly paths?: readonly string[];
 }
 
 /** A Redis command that the script called. */

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { beforeAll, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { captureLastCall, readSavedCall } from '../../../src/cli/play/last-call.ts';
 import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { buildCommandLine } from '../../support/cli/command-line.ts';
@@ -40,6 +40,22 @@ async function actAsCommandLine(): Promise<void> {
     process.argv = argv;
   });
 }
+
+it('says that it is waiting for an endless script, and opens that call', async () => {
+  await actAsCommandLine();
+  using printError = vi.spyOn(console, 'error').mockImplementation(() => {});
+  const program = `import { Engine } from ${JSON.stringify(fromHere('../../../src/index.ts'))};
+    const engine = new Engine();
+    engine.eval('while redis.breakpoint() do end'); // It only loops under the debugger.
+    engine.eval('return 1');`;
+  writeFileSync(join(directory, 'endless.mts'), program);
+  const { input } = await captureLastCall(
+    [process.execPath, ...RUN_FROM_SOURCE_FLAGS, 'endless.mts'],
+    directory,
+  );
+  expect(input?.script).toBe('while redis.breakpoint() do end');
+  expect(printError).toHaveBeenCalledWith(expect.stringContaining('infinite loop'));
+});
 
 it('suggests only --redirect if no script ran, because the --port of play is that of its page', async () => {
   await actAsCommandLine();

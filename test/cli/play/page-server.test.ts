@@ -80,3 +80,13 @@ describe("the playground's HTTP server", () => {
     expect(answer).toMatchObject([status, expect.stringMatching(text), 'undefined']);
   });
 });
+
+it('serves a target on the same port after a restart, unless that port is in use', async () => {
+  const options = { port: 0, target: '/project/lua' };
+  const [first, second] = [await servePage('.', options), await servePage('.', options)];
+  await first.close();
+  const restarted = await servePage('.', options);
+  await Promise.all([second.close(), restarted.close()]);
+  const [firstPort, ...others] = [first, second, restarted].map(({ url }) => new URL(url).port);
+  expect(others.map((port) => port === firstPort)).toEqual([false, true]);
+});

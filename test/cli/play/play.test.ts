@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { fromText } from '../../../src/base/bytes.ts';
 import { createRequestHandler, type PlayOptions } from '../../../src/cli/play/play.ts';
@@ -42,6 +43,7 @@ describe('tidelock play', () => {
   it('opens a script with its keys and arguments, a library function, or a script embedded in source code', async () => {
     expect(await projectFor([pathOf('take.lua'), 'key', ',', 'a b', '1'])).toEqual({
       id: expect.any(String),
+      root: pathToFileURL('./').href,
       files: [pathOf('take.lua')],
       input: { functionName: '', keys: 'key', args: '"a b" 1' },
     });

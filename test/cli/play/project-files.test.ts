@@ -45,7 +45,8 @@ describe('the project files in the playground', () => {
     const answers = await Promise.all(['1', '2'].map((text) => save('lua/a.lua', file, text)));
     expect(answers.map((answer) => answer?.status).sort()).toEqual([200, 412]);
     const winner = answers.find((answer) => answer?.status === 200);
-    expect(JSON.parse(`${winner?.body}`)).toEqual(await read('lua/a.lua'));
+    const { paths, ...onDisk } = await read('lua/a.lua');
+    expect(JSON.parse(`${winner?.body}`)).toEqual(onDisk);
     expect(await ask('lua/a.lua', { method: 'PUT', text: '3' })).toMatchObject({ status: 412 });
   });
 

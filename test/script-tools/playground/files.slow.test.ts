@@ -1,6 +1,8 @@
 /** Tests in a real browser that the playground never loses or overwrites text, whatever happens to the files on disk. */
+
+import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import * as fc from 'fast-check';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
@@ -113,6 +115,8 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
     });
     type File = (typeof files)[number];
     let current = files[0]!;
+    /** The losing sides of conflicts, which count as unsaved. */
+    let copyCount = 0;
     const encode = ({ name, disk }: File) => disk && formats[name]!(disk);
     const isUnsaved = ({ text, base }: File) => text !== base;
     const hasConflict = () => isUnsaved(current) && ![current.base, undefined].includes(current.seen);
@@ -134,7 +138,7 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
         if (file.disk === undefined && !isUnsaved(file)) changeDisk(file, createText());
       dialogs.length = 0;
       await navigate();
-      expect(dialogs).toEqual(files.some(isUnsaved) ? ['beforeunload'] : []);
+      expect(dialogs).toEqual(files.some(isUnsaved) || copyCount > 0 ? ['beforeunload'] : []);
       for (const file of files) if (!isUnsaved(file)) file.text = file.base = '';
       read();
     };
@@ -146,9 +150,11 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
       switch: () => select((current = files.find((file) => file !== current)!)).then(read),
       reload: () => loadAgain(() => page.reload()),
       back: () => loadAgain(() => page.goto('about:blank').then(() => page.goBack())),
-      overwrite: async () => hasConflict() && page.click('#overwrite').then(() => saveOver(current.seen)),
+      overwrite: async () =>
+        hasConflict() && ++copyCount && page.click('#overwrite').then(() => saveOver(current.seen)),
       async discard() {
         if (!hasConflict()) return;
+        copyCount++;
         await page.click('#discard');
         current.text = current.base = current.seen!;
       },
@@ -190,7 +196,7 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
         hasConflict() ? [current.seen, current.text] : [],
       );
       expect(await page.locator('#file option', { hasText: '(unsaved)' }).count(), place).toBe(
-        files.filter(isUnsaved).length,
+        files.filter(isUnsaved).length + copyCount,
       );
       if (name === 'save' && isUnsaved(current))
         expect(await page.textContent('#file-message'), place).toMatch(/^Not saved\. /);
@@ -224,6 +230,7 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
       await page.click(button);
       await settle();
       await page.reload();
+      expect(dialogs).toEqual(['beforeunload']);
       await expect.poll(readEditor).toBe(chosen);
       await page.selectOption('#file', `${pathOf('a.lua')}: ${title} 1`);
       await expect.poll(readEditor).toBe(other);
@@ -256,23 +263,112 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
       await page.context().addInitScript(NO_WORKER);
       await page.selectOption('#file', pathOf('b.lua')).then(settle);
       await write('return 1');
+      // The files get other names, as after a restart from another directory.
+      const renamed = withSlashes(relative('.', project));
       const port = which === 'another' ? 0 : Number(new URL(server.url).port);
       await server.close();
-      server = await servePage(built, { port, handleRequest: (await createRequestHandler([project], {}))! });
+      server = await servePage(built, { port, handleRequest: (await createRequestHandler([renamed], {}))! });
       await save();
       if (which === 'another') {
         await page.fill('#new-address', `Open ${server.url}?project`);
-        [page] = await Promise.all([page.context().waitForEvent('page'), page.click('#move-edits')]);
+        [page] = await Promise.all([
+          page.context().waitForEvent('page'),
+          page.press('#new-address', 'Enter'),
+        ]);
       } else {
         await page.locator('#new-address').waitFor();
         await page.goto(`${server.url}?project`);
-        await page.selectOption('#file', pathOf('b.lua'));
+        await page.selectOption('#file', `${renamed}/b.lua`);
       }
       await expect.poll(readEditor, { timeout: WAIT_MS }).toBe('return 1');
       await save();
       expect(readDisk('b.lua')).toBe('return 1');
     },
   );
+
+  const MARKED = 'if a then\n  x()\n  marked()\n  y()\nend';
+  const readMarkedLines = async () => {
+    const lines = (await readEditor()).split('\n');
+    return (await page.locator('.cm-breakpoint').allTextContents()).map((number) =>
+      lines[Number(number) - 1]?.trim(),
+    );
+  };
+
+  it('keeps a breakpoint on its code through edits, and through undoing them', async () => {
+    await open({ 'a.lua': MARKED }, [MANUAL_POLLING, NO_WORKER]);
+    await page.locator('.cm-gutterElement:visible', { hasText: '3' }).click();
+    // Each edit starts at the end of the marked line. `+` inserts text.
+    const edits: readonly (readonly [keys: readonly string[], expected: readonly string[]])[] = [
+      [['Home', 'Enter'], ['marked()']],
+      [['Home', 'Home', 'Enter'], ['marked()']],
+      [['Enter'], ['marked()']],
+      [['Home', '+z = 1;', 'Enter'], ['marked()']],
+      [['Home', '+z = 1\n'], ['marked()']],
+      [['ControlOrMeta+a', `+--\n--\n--\n${MARKED}`], ['marked()']],
+      [['ArrowDown', 'Alt+ArrowUp'], ['marked()']],
+      [['ArrowUp', 'Alt+ArrowDown'], ['marked()']],
+      [['Alt+ArrowUp'], ['marked()']],
+      [['Shift+Home', '+other = 1', 'Enter'], ['other = 1']],
+      [['Shift+Home', 'Backspace', '+o', '+ther = 1', 'Enter'], ['other = 1']],
+      [['ControlOrMeta+Shift+k'], []],
+    ];
+    for (const [keys, expected] of edits) {
+      await page.locator('.cm-content').press('ControlOrMeta+Home');
+      for (const key of ['ArrowDown', 'ArrowDown', 'End', ...keys])
+        await (key.startsWith('+') ? page.keyboard.insertText(key.slice(1)) : page.keyboard.press(key));
+      expect(await readMarkedLines(), keys.join()).toEqual(expected);
+      for (const _ of keys) await page.keyboard.press('ControlOrMeta+z');
+      expect([await readEditor(), await readMarkedLines()], `undo ${keys.join()}`).toEqual([
+        MARKED,
+        ['marked()'],
+      ]);
+    }
+  });
+
+  it('keeps the breakpoints of every file across a reload', async () => {
+    await open({ 'a.lua': MARKED, 'b.lua': 'return 0' }, [MANUAL_POLLING, NO_WORKER]);
+    await page.locator('.cm-gutterElement:visible', { hasText: '3' }).click();
+    const before = page.url();
+    await page.selectOption('#file', pathOf('b.lua')).then(settle);
+    await page.waitForURL((url) => url.href !== before);
+    await page.reload().then(settle);
+    for (const name of ['b.lua', 'a.lua']) await page.selectOption('#file', pathOf(name)).then(settle);
+    expect(await readMarkedLines()).toEqual(['marked()']);
+  });
+
+  it('asks before you leave setup commands that you have typed', async () => {
+    await open({ 'a.lua': 'return 0' }, [MANUAL_POLLING, NO_WORKER]);
+    await page.locator('#data').click();
+    await page.keyboard.insertText('SET k 1');
+    await page.reload();
+    expect(dialogs).toEqual(['beforeunload']);
+  });
+
+  it('lists a new file, and downloads discarded edits with the line endings of their file', async () => {
+    await open({ 'a.lua': '--\r\nreturn 0' }, [MANUAL_POLLING, NO_WORKER]);
+    await write('--\nreturn 1');
+    writeFileSync(pathOf('a.lua'), '--\r\nreturn 2');
+    writeFileSync(pathOf('new.lua'), 'return 3');
+    await save();
+    await page.click('#discard');
+    await page.selectOption('#file', `${pathOf('a.lua')}: discarded edits 1`);
+    expect(readFileSync((await download('#download-script')).path, 'utf8')).toBe('--\r\nreturn 1');
+    await page.selectOption('#file', pathOf('new.lua'));
+    await expect.poll(readEditor).toBe('return 3');
+  });
+
+  it("keeps a recorded script's CRLF, and shows all of a long command when you click it", async () => {
+    const script = "redis.call('ECHO', string.rep('x', 3000) .. 'END')\r\nreturn nil + 1";
+    const call = { id: 'a', files: [], input: { script } };
+    await visit(async ({ path }) => (path === 'project' ? jsonResponse(call) : undefined), []);
+    await page.locator('#now', { hasText: createHash('sha1').update(script).digest('hex') }).waitFor();
+    await page.reload();
+    await page.locator('#now', { hasText: createHash('sha1').update(script).digest('hex') }).waitFor();
+    expect(readFileSync((await download('#download-script')).path, 'utf8')).toBe(script);
+    await page.click('.commands button');
+    const words = page.locator('.commands .current .words', { hasText: 'END' });
+    expect(await words.evaluate(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)).toBe(0);
+  });
 
   it('downloads a file with its line endings and byte-order mark', async () => {
     await open({ 'a.lua': '\uFEFF-- ä\r\nreturn 0\r\n' }, [MANUAL_POLLING, NO_WORKER]);

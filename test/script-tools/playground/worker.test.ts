@@ -30,6 +30,15 @@ describe('running a script in the playground', () => {
     });
   });
 
+  it('escapes a binary key name, and hides only those variables that are functions', async () => {
+    const script = "local text, f = 'function@1', function() end\nreturn 1";
+    const workbench = new ScriptWorkbench();
+    const { stepCount } = await workbench.run({ ...INPUT, script, data: 'MSET "\\xff\\x00" 1 é 2' }, always);
+    const { keys, variables } = workbench.goTo(stepCount - 1);
+    expect(keys.map(({ name }) => name)).toEqual(['é', '"\\xff\\x00"']);
+    expect(variables.map(({ name }) => name)).toEqual(['text']);
+  });
+
   it('explains a reply that contains itself', async () => {
     const run = await new ScriptWorkbench().run(
       { ...INPUT, script: 'local t = {} t[1] = t return t' },

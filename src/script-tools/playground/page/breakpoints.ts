@@ -1,36 +1,84 @@
-/** The editor's breakpoints: a sorted list of line numbers, which move with their lines and are drawn in the gutter. */
-import { RangeSet, StateEffect, StateField, type Transaction } from '@codemirror/state';
+/**
+ * The editor's breakpoints. Each is anchored to the first character of its line's code, which CodeMirror maps through
+ * edits, and is drawn in the gutter.
+ */
+import { invertedEffects } from '@codemirror/commands';
+import type { EditorState, Line, Transaction } from '@codemirror/state';
+import { RangeSet, StateEffect, StateField } from '@codemirror/state';
 import { GutterMarker, gutterLineClass } from '@codemirror/view';
 
 const MARKER = new (class extends GutterMarker {
   override elementClass = 'cm-breakpoint';
 })();
 
+/** Sets the breakpoints by their line numbers. */
 export const setBreakpoints = StateEffect.define<readonly number[]>();
+/** Lets Undo bring back the anchor of a deleted line. */
+const restoreAnchor = StateEffect.define<number>({ map: (anchor, changes) => changes.mapPos(anchor, 1) });
 
-export const BREAKPOINTS: StateField<readonly number[]> = StateField.define<readonly number[]>({
+const ANCHORS: StateField<readonly number[]> = StateField.define<readonly number[]>({
   create: () => [],
-  update(lines, transaction) {
-    const { effects, docChanged, newDoc } = transaction;
-    const given = effects.find((effect) => effect.is(setBreakpoints))?.value as typeof lines | undefined;
-    if (given === undefined && !docChanged) return lines;
-    const moved = given ?? lines.flatMap((line) => moveLine(line, transaction) ?? []);
-    return [...new Set(moved)].filter((line) => line >= 1 && line <= newDoc.lines).sort((a, b) => a - b);
+  update(anchors, transaction) {
+    const { effects, newDoc } = transaction;
+    const lines = effects.find((effect) => effect.is(setBreakpoints))?.value as readonly number[] | undefined;
+    if (lines !== undefined)
+      return lines
+        .filter((line) => line >= 1 && line <= newDoc.lines)
+        .map((line) => anchorOf(newDoc.line(line)));
+    if (!transaction.docChanged) return anchors;
+    const restored = effects.flatMap((effect) => (effect.is(restoreAnchor) ? effect.value : []));
+    return [...anchors.flatMap((anchor) => moveAnchor(anchor, transaction) ?? []), ...restored];
   },
-  provide: (field) =>
-    gutterLineClass.compute([field], (state) =>
-      RangeSet.of(state.field(field).map((line) => MARKER.range(state.doc.line(line).from))),
-    ),
 });
 
-/** Returns a line's number after an edit, or undefined if it was deleted. A line that was replaced keeps its place. */
-function moveLine(number: number, { changes, startState: { doc }, newDoc }: Transaction): number | undefined {
-  const { from, to, length } = doc.line(number);
-  let moved: number | undefined = newDoc.lineAt(changes.mapPos(from, 1)).number;
-  changes.iterChangedRanges((oldFrom, oldTo, newFrom, newTo) => {
-    if (oldFrom > from || oldTo < to || oldTo - oldFrom <= length) return;
-    const kept = newDoc.lineAt(newFrom).number + number - doc.lineAt(oldFrom).number;
-    moved = newTo > newFrom && kept <= newDoc.lineAt(newTo - 1).number ? kept : undefined;
+export const BREAKPOINTS = [
+  ANCHORS,
+  gutterLineClass.compute([ANCHORS], (state) =>
+    RangeSet.of(listBreakpoints(state).map((line) => MARKER.range(state.doc.line(line).from))),
+  ),
+  invertedEffects.of((transaction) =>
+    (transaction.docChanged ? transaction.startState.field(ANCHORS) : [])
+      .filter((anchor) => moveAnchor(anchor, transaction) === undefined)
+      .map((anchor) => restoreAnchor.of(anchor)),
+  ),
+];
+
+/** Returns the sorted numbers of the lines with a breakpoint. */
+export function listBreakpoints(state: EditorState): readonly number[] {
+  const lines = state.field(ANCHORS).map((anchor) => state.doc.lineAt(anchor).number);
+  return [...new Set(lines)].sort((a, b) => a - b);
+}
+
+const anchorOf = ({ from, text }: Line): number => from + text.search(/\S|$/);
+
+/** Returns undefined if the anchor's line was deleted. */
+function moveAnchor(
+  anchor: number,
+  { changes, startState: { doc }, newDoc }: Transaction,
+): number | undefined {
+  const old = doc.lineAt(anchor);
+  const mapped = changes.mapPos(anchor, 1);
+  // An anchor at the end of a line would move to the next one at Enter.
+  let moved: number | undefined =
+    mapped === newDoc.lineAt(mapped).to ? anchorOf(newDoc.lineAt(mapped)) : mapped;
+  const inserted: Line[] = [];
+  let rank: number | undefined;
+  const isSameCode = ({ text }: Line): boolean => text.trim() === old.text.trim();
+  changes.iterChangedRanges((from, to, newFrom, newTo) => {
+    const lines = newTo > newFrom ? listLines(newDoc, newFrom, newTo - 1) : [];
+    for (const line of lines) inserted.push(line);
+    if (from > anchor || to < old.to || (from >= old.from && to === old.to && lines.length < 2)) return;
+    const linesBefore = listLines(doc, from, anchor).slice(0, -1);
+    rank = linesBefore.filter(isSameCode).length;
+    const replacement = lines[linesBefore.length];
+    moved = replacement && anchorOf(replacement);
   });
-  return moved;
+  // Pasting over a line, or moving a neighbour past it, deletes it and inserts it again.
+  const copy = rank === undefined ? undefined : inserted.filter(isSameCode)[rank];
+  return copy === undefined ? moved : anchorOf(copy);
+}
+
+function listLines(doc: EditorState['doc'], from: number, to: number): readonly Line[] {
+  const first = doc.lineAt(from).number;
+  return Array.from({ length: doc.lineAt(to).number - first + 1 }, (_, index) => doc.line(first + index));
 }

@@ -7,7 +7,7 @@ import { setDiagnostics } from '@codemirror/lint';
 import { EditorState, type Extension } from '@codemirror/state';
 import { EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view';
 import type { Edits, PageDiagnostic, ProfileResult } from '../protocol.ts';
-import { BREAKPOINTS, setBreakpoints } from './breakpoints.ts';
+import { BREAKPOINTS, listBreakpoints, setBreakpoints } from './breakpoints.ts';
 import {
   applyEdits,
   createEditorHelp,
@@ -61,7 +61,7 @@ export interface EditorCallbacks {
 function createEditorExtensions({ onEdit, queryWorker, onBreakpointsChanged }: EditorCallbacks): Extension {
   const toggleBreakpoint = (view: EditorView, at: number): boolean => {
     const { number } = view.state.doc.lineAt(at);
-    const lines = view.state.field(BREAKPOINTS);
+    const lines = listBreakpoints(view.state);
     const isNew = !lines.includes(number);
     view.dispatch({
       effects: setBreakpoints.of(isNew ? [...lines, number] : lines.filter((each) => each !== number)),
@@ -137,7 +137,7 @@ export function makeEditor(container: HTMLElement, callbacks: EditorCallbacks): 
       return view.state.doc.toString();
     },
     get breakpoints() {
-      return view.state.field(BREAKPOINTS);
+      return listBreakpoints(view.state);
     },
     set breakpoints(lines) {
       view.dispatch({ effects: setBreakpoints.of(lines) });

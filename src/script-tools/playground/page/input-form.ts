@@ -7,7 +7,7 @@ import { type Editor, type EditorCallbacks, makeEditor, type OpenedScript } from
 import { element, elementById } from './shared/element.ts';
 
 /** The parts of an input that have no field. */
-type FixedInput = Pick<Input, 'nowMs' | 'dataset' | 'ignoresProjectData' | 'omittedKeyCount' | 'context'>;
+type FixedInput = Omit<Input, 'script' | 'functionName' | 'keys' | 'args' | 'data' | 'server'>;
 
 export class InputForm {
   readonly #editor: Editor;
@@ -54,17 +54,10 @@ export class InputForm {
    * @param id names the script, for its undo history
    */
   open(input: Partial<Input>, id: string, listEdits?: OpenedScript['listEdits']): void {
-    const {
-      script = '',
-      breakpoints = [],
-      nowMs = Date.now(),
-      dataset,
-      ignoresProjectData,
-      omittedKeyCount,
-      context,
-    } = input;
+    const { script = '', breakpoints = [], nowMs = Date.now() } = input;
+    const { lineEnding, dataset, ignoresProjectData, omittedKeyCount, context } = input;
     this.#editor.open({ id, text: script, breakpoints, listEdits });
-    this.#fixed = { nowMs, dataset, ignoresProjectData, omittedKeyCount, context };
+    this.#fixed = { lineEnding, nowMs, dataset, ignoresProjectData, omittedKeyCount, context };
     const how = describeContext(context);
     elementById('context', HTMLElement).textContent = how && `Runs as it was recorded: ${how}.`;
     for (const name of ['functionName', 'keys', 'args', 'data'] as const)

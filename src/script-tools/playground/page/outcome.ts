@@ -72,9 +72,10 @@ function renderReply({ reply = '', isError }: Run): Node {
 export function renderCommands(run: Run, stepState: StepState, go: (step: number) => void): readonly Node[] {
   if (run.commandCount === 0)
     return [element('p', { class: 'quiet' }, "The script didn't call any Redis commands.")];
-  const items = run.commands.map((command, index) =>
-    renderCommand(command, index < stepState.commandCount, go),
-  );
+  const items = run.commands.map((command, index) => {
+    const timing = index < stepState.commandCount ? '' : 'later';
+    return renderCommand(command, command.step === stepState.step ? 'current' : timing, go);
+  });
   const hidden = run.commandCount - run.commands.length;
   return [
     element('ol', { class: 'commands' }, ...items),
@@ -82,22 +83,24 @@ export function renderCommands(run: Run, stepState: StepState, go: (step: number
   ];
 }
 
-function renderCommand(command: Command, isDone: boolean, go: (step: number) => void): Node {
+/** Only the commands of the current step are shown in full. */
+function renderCommand(command: Command, timing: 'current' | 'later' | '', go: (step: number) => void): Node {
   const { line, commandText, reply, isWrite, replicatedAs, step } = command;
+  const shorten = (text: string) => (timing === 'current' ? text : text.slice(0, MAX_PREVIEW_LENGTH));
   const button = element(
     'button',
-    { type: 'button', title: `Go to this call, on line ${line}` },
+    { type: 'button', title: `Go to this call on line ${line}, and show all of it` },
     element('span', { class: 'line' }, `${line}`),
     element(
       'span',
       { class: isWrite ? 'words write' : 'words' },
-      commandText,
+      shorten(commandText),
       replicatedAs === undefined ? undefined : element('small', {}, `replicated as ${replicatedAs}`),
     ),
-    element('span', { class: 'answer' }, reply),
+    element('span', { class: 'answer' }, shorten(reply)),
   );
   button.addEventListener('click', () => go(step));
-  return element('li', { class: isDone ? '' : 'later' }, button);
+  return element('li', { class: timing }, button);
 }
 
 const CHANGE_SIGNS = { new: '+', gone: '−', changed: '~' } as const;

@@ -114,8 +114,9 @@ export class Playground {
     this.#form.showBreakpoints();
     this.#shareBar.showChoiceFor(this.#form.input);
     this.#clientPanel.clear();
-    // The breakpoints move with their lines when a file changes on disk.
-    if (`${input.breakpoints}` !== `${this.#form.input.breakpoints}`) this.#keepInput();
+    // The breakpoints move with their lines when a file changes on disk. A file is empty until it has been read.
+    if (input.script !== '' && `${input.breakpoints}` !== `${this.#form.input.breakpoints}`)
+      this.#keepInput();
     this.run();
   }
 

@@ -51,6 +51,7 @@ export class ScriptMenu {
         ...EMPTY_SCRIPT,
         ...project.input,
         script: project.input.script.replace(/\r\n?/g, '\n'),
+        lineEnding: /\r\n?/.exec(project.input.script)?.[0],
       });
     for (const { originId, input } of storage.state.drafts) this.#addDraft(originId, input);
     this.#select.addEventListener('change', () => open(this.selectScript(this.#select.value)));

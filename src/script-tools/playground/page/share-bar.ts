@@ -67,7 +67,8 @@ export class ShareBar {
 
   downloadScript(): void {
     const [, name = 'script'] = /(?<![^/])([^/]+)\.lua$/i.exec(this.#callbacks.getPath() ?? '') ?? [];
-    const content = encodeText(this.#callbacks.getState().script, this.#callbacks.getFormat());
+    const { script, lineEnding = '\n' } = this.#callbacks.getState();
+    const content = encodeText(script, this.#callbacks.getFormat() ?? { encoding: 'utf-8', lineEnding });
     download(`${name}.lua`, new Blob([content], { type: 'text/x-lua' }));
   }
 

@@ -1,5 +1,6 @@
 /** Lists the keys of all databases for the Data panel, each compared with its state before the script ran. */
 import { type ByteString, toText } from '../../../base/bytes.ts';
+import { quoteArgument } from '../../../base/split-arguments.ts';
 import type { Effect } from '../../../embedded/core/command/effect.ts';
 import { keysWrittenBy } from '../../../embedded/core/command/written-key.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
@@ -11,6 +12,8 @@ import { type Extent, type KeySnapshot, type ReadOnlyCaller, readKey } from './k
 import { truncateText } from './truncate.ts';
 
 const MAX_KEYS = 100;
+/** Matches control characters, and what invalid UTF-8 decodes to. */
+const UNPRINTABLE_PATTERN = /^$|[\p{C}\uFFFD]/u;
 
 type DataReader = Pick<EngineDebugDataset, 'read' | 'usedDatabases'>;
 
@@ -90,7 +93,7 @@ export class KeyLister {
       const extent = change ? 'whole' : 'preview';
       const readNow = () => readKey(callerFor(now, db), name, extent);
       const key = compareKey(
-        truncateText(toText(name)),
+        truncateText(UNPRINTABLE_PATTERN.test(toText(name)) ? quoteArgument(name) : toText(name)),
         ...versionsOf(this.#readInitialKey(db, name, extent), readNow, extent),
       );
       return key === undefined ? [] : { db, ...key };

@@ -12,11 +12,16 @@ import { isLibrary } from '../../../embedded/scripting/shebang.ts';
 import { openCallerSession } from '../../debugger/apply-context.ts';
 import type { Input } from '../protocol.ts';
 
+/** Returns the script with its own line endings, which its SHA1 depends on. */
+export function sourceOf({ script, lineEnding = '\n' }: Input): ByteString {
+  return fromText(script.replaceAll('\n', lineEnding));
+}
+
 /** Sends EVAL, FCALL or their read-only form. A library is loaded first, by a client that is allowed to. */
 export function sendScript(core: Core, session: Session, input: Input): Reply | undefined {
   const send = (from: Session, argv: readonly string[]) =>
     core.executor.execute(from, core.commands.find(bytes(argv[0]!)), argv as readonly ByteString[]);
-  const source = fromText(input.script);
+  const source = sourceOf(input);
   const [keys = [], args = []] = [input.keys, input.args].map((text) => splitArguments(fromText(text)) ?? []);
   const operands = [`${keys.length}`, ...keys, ...args];
   const suffix = input.context?.isReadonly ? '_RO' : '';

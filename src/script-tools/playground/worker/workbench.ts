@@ -8,6 +8,7 @@ import { splitArguments } from '../../../base/split-arguments.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
 import { isLibrary } from '../../../embedded/scripting/shebang.ts';
 import { formatReceivedReply } from '../../../embedded/wire/format-reply.ts';
+import { typeName } from '../../../vm/index.ts';
 import { applyEffects } from '../../debugger/apply-effects.ts';
 import type { CallContext } from '../../debugger/call-context.ts';
 import type { Direction } from '../../debugger/navigator.ts';
@@ -17,11 +18,12 @@ import type { Command, Dataset, Input, KeyList, ProfileResult, Run, StepState } 
 import { buildInitialData } from './initial-data.ts';
 import { KeyLister } from './key-lister.ts';
 import { profileInput } from './profiler.ts';
-import { runObserved } from './request.ts';
+import { runObserved, sourceOf } from './request.ts';
 import { truncateText } from './truncate.ts';
 
 /** Limits for how much of a run is sent to the page. */
 const MAX_COMMANDS = 1000;
+const MAX_COMMAND_LENGTH = 20_000;
 const MAX_LOG_LINES = 200;
 /**
  * The size limit for the script's reply. It is much higher than the other limits, because the visitor can copy the full
@@ -130,7 +132,7 @@ export class ScriptWorkbench {
       ...(functionName !== undefined && { functionName: toText(functionName as ByteString) }),
       variables: script
         .variablesOf()
-        .filter(({ text }) => !text.startsWith('"function@'))
+        .filter(({ value }) => typeName(value) !== 'function')
         .map(({ name, text }) => ({ name, text: truncateText(text) })),
       commandCount: script.commandCount,
       ...lister.listAtStep(script.data, script.effects),
@@ -222,7 +224,7 @@ function openInDebugger(
   engine: Engine,
   print: (text: string) => void,
 ): ScriptDebugger | ErrorReply {
-  const source = fromText(input.script);
+  const source = sourceOf(input);
   const keys = splitArguments(fromText(input.keys));
   const args = splitArguments(fromText(input.args));
   if (keys === undefined) return new ErrorReply('missing closing quote in KEYS');
@@ -271,8 +273,8 @@ async function runToEnd(
 function listCalledCommands(script: ScriptDebugger): readonly Command[] {
   return script.commandsUpTo(MAX_COMMANDS).map(({ commandText, reply, effect, ...others }) => ({
     ...others,
-    commandText: truncateText(toText(commandText as ByteString)),
-    reply: truncateText(toText(reply as ByteString)),
+    commandText: truncateText(toText(commandText as ByteString), MAX_COMMAND_LENGTH),
+    reply: truncateText(toText(reply as ByteString), MAX_COMMAND_LENGTH),
     ...(effect !== '' && { replicatedAs: truncateText(toText(effect as ByteString)) }),
   }));
 }

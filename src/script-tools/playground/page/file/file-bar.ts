@@ -34,6 +34,8 @@ export class FileBar {
   readonly #menu = elementById('file', HTMLSelectElement);
   readonly #saveButton = elementById('save', HTMLButtonElement);
   readonly #entries = new Map<string, Entry>();
+  /** Converts a stored name, because `tidelock play` may have been restarted in another directory. */
+  readonly #toCurrentName: (name: string) => string;
   #current: OpenFile;
   /** The input of the current file that the form shows. */
   #shownInput: FileState['input'] | undefined;
@@ -42,17 +44,21 @@ export class FileBar {
   #pendingRequestCount = 0;
 
   /** @param project its `input` has the keys and arguments for the first file; without them, the server makes up a call */
-  constructor({ files: paths, input: firstCall }: Project, storage: TabStorage, callbacks: FileBarCallbacks) {
+  constructor(project: Project, storage: TabStorage, callbacks: FileBarCallbacks) {
+    const { files: paths, root, input: firstCall } = project;
     this.#callbacks = callbacks;
     this.#storage = storage;
-    const { files } = storage.state;
-    const kept = new Map(files.map((state) => [state.name, state]));
+    const { files, root: storedRoot = root } = storage.state;
+    this.#toCurrentName = (name) =>
+      paths.find((path) => locate(path, root) === locate(name, storedRoot)) ?? name;
+    const kept = new Map(files.map((state) => [this.#toCurrentName(state.name), state]));
     for (const name of new Set([...paths, ...kept.keys()])) {
       const state = kept.get(name);
       const input = { ...(name === paths[0] && firstCall), script: '' };
       this.#addEntry(name, state?.hasNoFile ?? false, state ?? { input });
     }
     this.#current = this.#selectedFile();
+    storage.update({ root, files: [...kept].map(([name, state]) => ({ ...state, name })) });
     this.#listen();
     elementById('files', HTMLElement).hidden = false;
     elementById('examples', HTMLElement).hidden = true;
@@ -68,12 +74,15 @@ export class FileBar {
   }
 
   get hasUnsavedEdits(): boolean {
-    return [...this.#entries.values()].some(({ file }) => file.isUnsaved);
+    const { hasTypedSetup } = this.#storage.state;
+    return [...this.#entries.values()].some(
+      ({ file }) => file.isUnsaved || (hasTypedSetup && file.state.input.data),
+    );
   }
 
   /** Opens a file, by default the first. */
   openFile(name = ''): Promise<void> {
-    return this.#switchTo(this.#entries.get(name)?.file ?? this.#current);
+    return this.#switchTo(this.#entries.get(this.#toCurrentName(name))?.file ?? this.#current);
   }
 
   /** Opens a link. Its script never replaces a file's text: it gets an entry of its own. */
@@ -89,12 +98,16 @@ export class FileBar {
     await this.#switchTo(
       isOwnUrl || isSameScript
         ? named
-        : this.#addCopy('Script from link', input, 'it comes from a link, not from a file'),
+        : this.#addCopy('Script from link', input, {
+            text: input.script,
+            readOnlyReason: 'it comes from a link, not from a file',
+          }),
     );
   }
 
   /** Records an edit in the form. */
   edit(input: Input): void {
+    if (input.data !== (this.#current.state.input.data ?? '')) this.#storage.update({ hasTypedSetup: true });
     this.#current.edit(input);
     this.#shownInput = input;
     this.#update();
@@ -116,6 +129,9 @@ export class FileBar {
       this.#current.discardEdits();
       this.#update();
     });
+    elementById('new-address', HTMLInputElement).addEventListener('keydown', ({ key }) => {
+      if (key === 'Enter') elementById('move-edits', HTMLButtonElement).click();
+    });
     elementById('move-edits', HTMLButtonElement).addEventListener('click', () => {
       const { id, drafts, ...edits } = this.#storage.state;
       sendEdits(elementById('new-address', HTMLInputElement).value, {
@@ -133,7 +149,10 @@ export class FileBar {
   }
 
   #addEntry(name: string, hasNoFile: boolean, state: Partial<FileState>): OpenFile {
-    const file = new OpenFile(name, hasNoFile ? undefined : createFileSource(name), state);
+    const addNewFiles = (paths: readonly string[]): void => {
+      for (const path of paths) if (!this.#entries.has(path)) this.#addEntry(path, false, {});
+    };
+    const file = new OpenFile(name, hasNoFile ? undefined : createFileSource(name, addNewFiles), state);
     const option = element('option', { value: name }, name);
     this.#entries.set(name, { file, option, hasNoFile });
     this.#menu.append(option);
@@ -141,22 +160,19 @@ export class FileBar {
   }
 
   /** Adds an entry without a file. Its name is the title and the first number that is free. */
-  #addCopy(title: string, input: FileState['input'], readOnlyReason: string): OpenFile {
+  #addCopy(title: string, input: FileState['input'], base: Omit<FileState['base'], 'version'>): OpenFile {
     let number = 1;
     while (this.#entries.has(`${title} ${number}`)) number++;
-    return this.#addEntry(`${title} ${number}`, true, {
-      base: { text: input.script, version: '', readOnlyReason },
-      input,
-    });
+    return this.#addEntry(`${title} ${number}`, true, { base: { ...base, version: '' }, input });
   }
 
-  /** Keeps the losing side of a conflict in the menu, so that a wrong click loses nothing. */
+  /** Keeps the losing side of a conflict in the menu, so that a wrong click loses nothing. It counts as unsaved. */
   #keepVersion(what: string, script: string): void {
     const { name, state } = this.#current;
     const copy = this.#addCopy(
       `${name}: ${what}`,
       { ...state.input, script },
-      `it is only a copy of ${name}`,
+      { text: '', format: this.format, readOnlyReason: `it is only a copy of ${name}` },
     );
     this.#callbacks.showNotice(`The other text is still in the File menu, as "${copy.name}".`);
   }
@@ -217,6 +233,10 @@ export class FileBar {
     );
     this.#storage.update({ files });
   }
+}
+
+function locate(path: string, root = 'file:///'): string {
+  return new URL(path.split('/').map(encodeURIComponent).join('/'), root).href;
 }
 
 /** Leaves an unchanged text alone, so that polling neither closes the menu nor repeats an alert. */

@@ -6,10 +6,15 @@ const REQUEST_TIMEOUT_MS = 30_000;
 /** The status for a wrong token, which this page's token becomes when `tidelock play` restarts on the same port. */
 const FORBIDDEN = 403;
 
-export function createFileSource(path: string): FileSource {
+/** @param onListed receives the project's files after each read */
+export function createFileSource(path: string, onListed: (paths: readonly string[]) => void): FileSource {
   const url = `file?path=${encodeURIComponent(path)}`;
   return {
-    read: (needsSample) => requestFile(needsSample ? `${url}&sample` : url, {}),
+    async read(needsSample) {
+      const { paths = [], ...file } = await requestFile(needsSample ? `${url}&sample` : url, {});
+      onListed(paths);
+      return file;
+    },
     write: (body, version) => requestFile(url, { method: 'PUT', body, headers: { 'if-match': version } }),
   };
 }

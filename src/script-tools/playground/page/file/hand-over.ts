@@ -9,7 +9,7 @@ const FRAGMENT_PREFIX = '#edits.';
 /** Firefox accepts URLs of up to 1 MiB. */
 const MAX_FRAGMENT_LENGTH = 1_000_000;
 
-export interface HandOver extends Pick<TabState, 'files' | 'sharesData'> {
+export interface HandOver extends Pick<TabState, 'files' | 'root' | 'hasTypedSetup' | 'sharesData'> {
   readonly openFile: string;
 }
 

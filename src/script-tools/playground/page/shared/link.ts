@@ -120,6 +120,7 @@ function stateFromFields(fields: LinkFields | undefined, servers: readonly strin
   const server = text('server');
   return {
     script: fields.script.replace(/\r\n?/g, '\n'),
+    lineEnding: /^\r\n?$/.exec(text('lineEnding'))?.[0],
     functionName: text('functionName'),
     keys: text('keys'),
     args: text('args'),

@@ -13,6 +13,10 @@ export interface TabState {
   readonly id: string;
   /** The entries of the File menu. */
   readonly files: readonly (Partial<FileState> & { readonly name: string; readonly hasNoFile: boolean })[];
+  /** The `Project.root` of their names. */
+  readonly root?: string | undefined;
+  /** Whether the user has typed setup commands for a file. They exist only in this tab. */
+  readonly hasTypedSetup?: boolean;
   /** The visitor's entries in the Script menu, each with the ID of the entry that it started from. */
   readonly drafts: readonly { readonly originId: string; readonly input: Input }[];
   /** Whether links contain the project's data, once the user has chosen. */
