@@ -1,6 +1,7 @@
 /** Reaches Node's native layer below `node:fs`, which even the functions that were saved before an exploration go through. */
 import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import { Patches } from '../../intercept/base/patches.ts';
+import { mainGlobal } from '../../intercept/base/realm.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 
 /** A job opens, reads or writes, and closes a file in one trip to the thread pool. */
@@ -14,8 +15,8 @@ interface FileJob {
 export function findFsBinding(runtime: RaceRuntime): object {
   const silence = new Patches();
   try {
-    silence.assign(process, { noDeprecation: true });
-    return Reflect.get(process, 'binding')('fs');
+    silence.assign(mainGlobal.process, { noDeprecation: true });
+    return Reflect.get(mainGlobal.process, 'binding')('fs');
   } catch (error) {
     runtime.setAside({
       kind: 'other I/O',
@@ -35,7 +36,7 @@ export function findFsBinding(runtime: RaceRuntime): object {
 export function watchFileJobs(binding: object, patches: Patches, report: (job: FileJob) => void): void {
   const jobByHandle = new WeakMap<object, FileJob>();
   let checkedPath: string | undefined;
-  patches.define(String.prototype, 'href', {
+  patches.define(mainGlobal.String.prototype, 'href', {
     get(this: string) {
       checkedPath = String(this);
       realQueueMicrotask(() => (checkedPath = undefined));
