@@ -25,6 +25,8 @@ it.skipIf(findOnPath('redis-server-8.8') === undefined)(
   async () => {
     const [source, added] = [await startNode(), await startNode()];
     await source.server.call('CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
+    // The import must raise the added node's epoch, as a promotion would. It doesn't if that is the highest already.
+    await source.server.call('CLUSTER', 'SET-CONFIG-EPOCH', '1');
     await added.server.call('CLUSTER', 'MEET', HOST, String(source.server.port), source.bus);
     for (const { server } of [source, added])
       await until('the cluster to form', async () =>
@@ -35,6 +37,7 @@ it.skipIf(findOnPath('redis-server-8.8') === undefined)(
     const locks = new Redlock([cluster]);
     await locks.using('{a}', () => {});
 
+    await source.server.call('SET', '{b}', 'data to import');
     const slot = String(slotOf('{b}'));
     await added.server.call('CLUSTER', 'MIGRATION', 'IMPORT', slot, slot);
     await until('the slot to move', async () => (await source.server.call('GET', '{b}')).includes('MOVED'));
