@@ -35,12 +35,12 @@ it.skipIf(findOnPath('redis-server-8.8') === undefined)(
     const cluster = new Cluster([{ host: HOST, port: source.server.port }]);
     onTestFinished(() => cluster.disconnect());
     const locks = new Redlock([cluster]);
-    await locks.using('{a}', () => {});
+    await locks.using('{f}', () => {});
 
-    await source.server.call('SET', '{b}', 'data to import');
-    const slot = String(slotOf('{b}'));
-    await added.server.call('CLUSTER', 'MIGRATION', 'IMPORT', slot, slot);
+    const slots = [slotOf('{f}'), slotOf('{b}')].map(String);
+    await added.server.call('CLUSTER', 'MIGRATION', 'IMPORT', ...slots);
     await until('the slot to move', async () => (await source.server.call('GET', '{b}')).includes('MOVED'));
+    await new Promise((resolve) => cluster.refreshSlotsCache(resolve));
     expect(await locks.using('{b}', { waitMs: 5_000 }, () => 'granted')).toBe('granted');
     await locks.close();
   },
