@@ -23,7 +23,7 @@ const BENCHMARKS = [
   'test-suite',
   'sweep',
   'lock/single',
-  'lock/contention',
+  'lock/service',
   'lock/permits',
   'lock/refusal',
   'lock/saturation',

@@ -10,10 +10,9 @@ import { join } from 'node:path';
 import type { Grid } from './part/table.ts';
 
 const PAGES = ['docs/performance.md', 'bench/README.md'];
-const LOCK_LIBRARIES = '^(tidelock($|, `using|, permits|/)|redlock 5|redis-semaphore)';
+const LOCK_LIBRARIES = '^(tidelock(, `using|/)|redlock 5|redis-semaphore)';
 const AUTO_PIPELINING = ', auto-pipelining';
-const WARM_WORKLOADS = 'distant|warm|busy';
-const RATE_TITLES = ['With a round trip', 'On loopback', '64 names at once', '512 names, 20 ms of work'];
+const RATE_TITLES = ['One at a time', '64 at once'];
 
 interface Table {
   /** A file in bench/, and its arguments. */
@@ -23,27 +22,9 @@ interface Table {
 }
 
 const TABLES: Readonly<Record<string, Table>> = {
-  locks: { command: ['lock/single.ts', '3', LOCK_LIBRARIES, '1', WARM_WORKLOADS], build: bestLockRates },
-  contention: {
-    command: ['lock/contention.ts', '--one-server', `${LOCK_LIBRARIES}(?!.*${AUTO_PIPELINING})`],
-    build: columns(
-      ['Locks per second', 0, 1],
-      ['Unfairness', 0, 3],
-      ['Commands', 0, 4],
-      ['Redis CPU, µs', 0, 5],
-    ),
-  },
+  service: { command: ['lock/service.ts'] },
+  locks: { command: ['lock/single.ts', '3', LOCK_LIBRARIES, '1', 'warm|busy'], build: bestLockRates },
   saturation: { command: ['lock/saturation.ts'] },
-  quorum: {
-    command: [
-      'lock/single.ts',
-      '2',
-      '^(tidelock($|, `using)|redlock 5|redis-semaphore)',
-      '5',
-      `${WARM_WORKLOADS}|working`,
-    ],
-    build: bestLockRates,
-  },
   minority: { command: ['lock/minority.ts'] },
   restart: { command: ['lock/restart.ts'] },
   fence: { command: ['lock/fence.ts'] },
@@ -83,11 +64,11 @@ function columns(...wanted: readonly (readonly [title: string, grid: number, col
   ];
 }
 
-/** Gives each peer the better of its rates with and without auto-pipelining. */
+/** Returns a row for each workload. Each peer gets the better of its rates with and without auto-pipelining. */
 function bestLockRates(grids: readonly Grid[]): Grid {
   const grid = columns(...grids.map((_, at) => [RATE_TITLES[at]!, at, 1] as const))(grids);
   const parseRate = (cell: string) => Number(cell.replaceAll(',', ''));
-  return grid
+  const best = grid
     .filter(([label]) => !label!.endsWith(AUTO_PIPELINING))
     .map(([label, ...rates]) => {
       const others = grid.find(([other]) => other === label + AUTO_PIPELINING)?.slice(1) ?? rates;
@@ -96,6 +77,7 @@ function bestLockRates(grids: readonly Grid[]): Grid {
         ...rates.map((rate, at) => (parseRate(others[at]!) > parseRate(rate) ? others[at]! : rate)),
       ];
     });
+  return best[0]!.map((_, column) => best.map((row) => row[column]!));
 }
 
 /** Gives a printed number of microseconds, such as `54 k`, its own unit. */

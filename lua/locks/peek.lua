@@ -20,16 +20,16 @@ end
 local HOLDER = 'holder value=%s token=%s left_ms=%.0f readers=%d'
 
 local function peek(lock, counter)
-  local holder = redis.pcall('GET', lock)
-  if type(holder) == 'string' then
+  local holder, _, broken = read_locks.read(lock)
+  if holder then
     local value, token = string.match(holder, '^(%S+)|(%d+)$')
     if token == '0' then
       -- Reserved for a waiter, which doesn't hold it yet (part/hand-over.lua).
       return 'free'
     end
     return string.format(HOLDER, value or '-', token or '0', redis.call('PTTL', lock), 0)
-  elseif holder and redis.call('TYPE', lock).ok ~= 'zset' then
-    return 'broken ' .. holder.err
+  elseif broken then
+    return broken
   end
   local now, count, last = now_ms(), 0, nil
   local readers = redis.call('ZRANGEBYSCORE', lock, string.format('(%.0f', now), '+inf', 'WITHSCORES')

@@ -195,7 +195,7 @@ describe
           for (const { child } of runs) child.stdin.write('\n');
         }
         for (const { child } of runs) child.stdin.end();
-      const [without, withLocks] = (await readLines()).map((line): Traces => JSON.parse(line));
+        const [without, withLocks] = (await readLines()).map((line): Traces => JSON.parse(line));
         expect(listSeen(withLocks!, deployment)).toEqual(listSeen(without!, deployment));
         expect(await Promise.all(runs.map(({ exit }) => exit))).toEqual(Array(2).fill([0, null]));
         // Bun's locks have a connection of their own.

@@ -19,14 +19,28 @@ async function reason(promise: Promise<unknown>): Promise<string> {
 }
 
 describe('readers', () => {
+  it('cause no error replies in Redis, which operators alert on', async () => {
+    const { client, nodes } = quorumFixture(1);
+    const [locks, writer] = [client(), client()];
+    const countErrors = () =>
+      /total_error_replies:\d+/.exec(String(nodes[0]!.engine.call('INFO', 'stats')))![0];
+    for (const each of [locks, writer]) await each.using('other', {}, async () => {});
+    const before = countErrors();
+    const reader = await locks.acquire('a', READ);
+    const waiting = writer.acquire('a', WRITE);
+    await flushPending();
+    await reader.extend();
+    await reader.release();
+    await (await waiting).release();
+    expect(countErrors()).toBe(before);
+  });
+
   it('share the lock, within one process and across several, and block writers until the last releases', async () => {
     const { client } = quorumFixture(3);
     const one = client();
     const readers = [await one.acquire('a', READ), await one.acquire('a', READ)];
     readers.push(await client().acquire('a', READ));
-    expect(await reason(client().acquire('a', { ...WRITE, ...NO_WAIT }))).toContain(
-      '(held by readers)',
-    );
+    expect(await reason(client().acquire('a', { ...WRITE, ...NO_WAIT }))).toContain('(held by readers)');
     for (const reader of readers) {
       expect(await client().tryAcquire('a', WRITE)).toBeUndefined();
       expect((await reader.release()).wasHeld).toBe(true);

@@ -148,7 +148,11 @@ export const UNPROTECTED: readonly Pattern[] = [
 /** The combinations in which the client stays on the old master until you reconnect it. */
 export const STRANDED: readonly Pattern[] = [
   { event: ['failover'], api: ['node-redis 4.7'], deployment: ['Cluster'] },
-  { event: ['planned failover'], api: allBut('api', 'Bun'), deployment: allBut('deployment', 'Sentinel', 'Cluster') },
+  {
+    event: ['planned failover'],
+    api: allBut('api', 'Bun'),
+    deployment: allBut('deployment', 'Sentinel', 'Cluster'),
+  },
 ];
 
 /** The combinations in which only a process that used the server before the event is safe, because the server has no identity. */
