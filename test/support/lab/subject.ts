@@ -31,6 +31,7 @@ const KINDS: readonly (readonly [TidelockOptions, SpaceChanges])[] = [
   [{ name: 'tidelock, jobs, leaders and transfers' }, JOB_AND_LEADER_SPACE],
   [{ name: 'tidelock, fair', kind: { fair: true } }, {}],
   [{ name: 'tidelock, two permits', kind: { permits: 2 } }, {}],
+  [{ name: 'tidelock, two of five permits', kind: { permits: 5, count: 2 } }, {}],
   [{ name: 'tidelock, readers and writers', sharing: true }, {}],
 ];
 

@@ -89,6 +89,11 @@ export class Lock {
     return this.#heldLock.grant.claim.slot;
   }
 
+  /** The numbers of all permits, of which `slot` is the first. It is empty for other kinds of locks. */
+  get slots(): readonly number[] {
+    return this.slot === undefined ? [] : [this.slot];
+  }
+
   /**
    * Aborts when the lock expires, is lost or is released, and when `close()` asks your work to stop. Pass it to your I/O, so that the
    * work stops with the lock. Its `reason` is a {@link LockLost}.
@@ -210,7 +215,7 @@ export class Lock {
    * @returns A ticket to pass to {@link Redlock.adopt}.
    * @throws {@link LockLost} if you no longer hold the lock.
    * @throws {@link LockUnavailable} if too few servers reply in time. You still hold the lock.
-   * @throws RangeError for a read lock, and for a lock that was re-acquired with `reentrant`.
+   * @throws RangeError for a read lock, for several permits, and for a lock that was re-acquired with `reentrant`.
    * @example
    * ```ts
    * // The TTL must cover the time in the queue. A restart of Redis can end the lock early, and then `adopt` throws.

@@ -8,6 +8,7 @@
 
 import { RealWorld } from '../../../base/world.ts';
 import type { Lock } from '../api/lock.ts';
+import { PermitsLock } from '../api/permits-lock.ts';
 import { findLossAtRelease, isUnconfirmed } from '../api/work-end.ts';
 import type { Release } from '../hold/release.ts';
 import { startRenewal } from '../hold/renewal.ts';
@@ -27,6 +28,7 @@ import { addCause, type LockCallback, runWhileHeld, withLockScope } from './call
 import { LockRegistry } from './lock-registry.ts';
 import { isPlainMutex, LockKinds, type LockRequest, parseRequest } from './lock-request.ts';
 import type { ReentrantLocks } from './reentrant.ts';
+import { gatherPermits, runWithPermits } from './several-permits.ts';
 
 export class LockCalls {
   readonly context: RoundCollaborators &
@@ -80,6 +82,10 @@ export class LockCalls {
     const { throttle, cancellations, settings } = this.context;
     this.#shutdown.assertAdmitted(request.resources);
     if (request.asyncContext.deferCall?.(this, request, resolve)) return;
+    if (request.options.count > 1) {
+      resolve(gatherPermits(request, this.context, (part) => this.acquireValidated(part)));
+      return;
+    }
     this.#renewIdIfIdle();
     // A transferred lock is running out, so its adoption doesn't queue.
     if (!throttle.isFull || request.transferTicket !== undefined) {
@@ -89,7 +95,7 @@ export class LockCalls {
     const { waitMs, awaitsSlowReplies, waitsOutGrace, signal } = request.options;
     const cancellation = cancellations.forSignal(signal, request.resources);
     const hasChosenWaitMs = !awaitsSlowReplies && !waitsOutGrace;
-    const delayed = hasChosenWaitMs ? { ...request, calledAtMs: settings.world.monotonicMs() } : request;
+    const delayed = hasChosenWaitMs ? { calledAtMs: settings.world.monotonicMs(), ...request } : request;
     const start = () => {
       cancellation.throwIfCancelled();
       this.#start(delayed, resolve);
@@ -169,6 +175,8 @@ export class LockCalls {
 
   /** Runs a callback under a lock, renews the lock meanwhile, and releases it afterwards. */
   async runWithLock<T>(lock: Lock, options: LockOptions, callback: (lock: Lock) => Promise<T>): Promise<T> {
+    if (lock instanceof PermitsLock)
+      return runWithPermits(lock, callback, (permit, work) => this.runWithLock(permit, options, work));
     const { renew } = this.context.settings;
     const { held } = lock;
     if (options.reentrant === true && !lock.isNested) this.#reentrantLocks.add(lock, options);

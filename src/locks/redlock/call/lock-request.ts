@@ -10,6 +10,7 @@ import type { LockKind } from '../kind/lock-kind.ts';
 import { MultiResourceKind } from '../kind/multi-resource.ts';
 import { ReadLockKind } from '../kind/read-lock.ts';
 import { ReaderAllowance } from '../kind/reader-allowance.ts';
+import { GateKind } from '../kind/semaphore/gate.ts';
 import { type PermitHints, Permits } from '../kind/semaphore/permits.ts';
 import { SemaphoreKind } from '../kind/semaphore/semaphore.ts';
 import { SharedStates } from '../kind/shared-state.ts';
@@ -75,6 +76,7 @@ export class LockKinds {
     const waits = options.waitMs > 0;
     if (transferTicket !== undefined) return new AdoptedKind(caller, transferTicket);
     if (retryPolicy !== undefined) return retryPolicy.createKind(caller, turn);
+    if (caller.purpose === 'gate') return new GateKind(caller);
     if (options.permits > 0) return new SemaphoreKind(caller, this.#permits);
     if (options.shared) return new ReadLockKind(caller, this.#readerAllowances);
     if (options.fair) return new FairKind(caller);

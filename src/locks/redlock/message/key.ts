@@ -49,6 +49,11 @@ export function permitKeysOf(prefix: string, resource: string, slot: number): Re
   return keysOf(`${prefix}permit:${slot}:`, resource, `${prefix}permit:0:`);
 }
 
+/** Returns the keys of the mutex that a caller holds while it gathers several permits. They are in the permits' hash slot. */
+export function gateKeysOf(prefix: string, resource: string): ResourceKeys {
+  return keysOf(`${prefix}gate:`, resource);
+}
+
 export function allPermitKeysOf(prefix: string, resource: string, permits: number): readonly ResourceKeys[] {
   return Array.from({ length: permits }, (_, slot) => permitKeysOf(prefix, resource, slot));
 }

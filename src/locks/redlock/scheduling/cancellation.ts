@@ -18,6 +18,7 @@ type ClosedErrorFactory = (resources: readonly string[]) => Error;
 
 export class Cancellations {
   readonly #callbacks = new Callbacks();
+  readonly #closeCallbacks = new Callbacks();
   readonly #bySignal = new WeakMap<AbortSignal, Callbacks>();
   readonly #withoutSignal: Cancellation = new CallCancellation(this, undefined, []);
   #isClosed = false;
@@ -51,7 +52,13 @@ export class Cancellations {
   close(createError = this.#createClosedError): void {
     this.#isClosed = true;
     this.#createClosedError = createError;
+    this.#closeCallbacks.callAll();
     this.interrupt();
+  }
+
+  /** Calls back at once when the Redlock is closed. Returns a function that removes the callback. */
+  onClose(callback: () => void): () => void {
+    return this.#closeCallbacks.add(callback);
   }
 
   /** Ends the current round or sleep of every call, without cancelling the call. */

@@ -9,8 +9,8 @@ import type { ReleaseVerdict } from '../failure/release-verdict.ts';
 export interface LockSubject {
   /** The names of the lock's resources. */
   readonly resources: readonly string[];
-  /** Why the lock is taken: `'job'` for `runOnce`, `'election'` for `elect`, `'probe'` for `checkHealth`, and otherwise `'lock'`. */
-  readonly purpose: 'lock' | 'job' | 'election' | 'probe';
+  /** Why the lock is taken: `'job'` for `runOnce`, `'election'` for `elect`, `'probe'` for `checkHealth`, `'gate'` for the mutex under which a call gathers several permits, and otherwise `'lock'`. */
+  readonly purpose: 'lock' | 'job' | 'election' | 'probe' | 'gate';
 }
 
 export type LockPurpose = LockSubject['purpose'];

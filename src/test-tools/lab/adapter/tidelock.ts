@@ -17,11 +17,11 @@ export interface TidelockOptions {
   /** Options for the `Redlock` under test. They override the values that the lab derives from the plan. */
   readonly locks?: RedlockOptions | undefined;
   /**
-   * The kind of lock to test: set `permits` for a semaphore, or `fair` for a fair lock.
+   * The kind of lock to test: set `permits` for a semaphore, with `count` if each client takes several, or `fair` for a fair lock.
    *
    * @defaultValue a plain mutex
    */
-  readonly kind?: Pick<LockOptions, 'permits' | 'fair'> | undefined;
+  readonly kind?: Pick<LockOptions, 'permits' | 'count' | 'fair'> | undefined;
   /**
    * Whether some clients request read locks.
    *
@@ -88,14 +88,14 @@ const CLOCK_CHECK_INTERVAL_US = 1_001_000;
 export function tidelockAdapter(options: TidelockOptions = {}): PortAdapter {
   checkOptions(options, OPTION_NAMES, { ownerName: 'tidelockAdapter' });
   const { locks, kind, sharing = false, without, name = 'tidelock' } = options;
-  checkOptions(kind, ['permits', 'fair'], { ownerName: "tidelockAdapter's kind" });
+  checkOptions(kind, ['permits', 'count', 'fair'], { ownerName: "tidelockAdapter's kind" });
   checkOptions(without, SAFEGUARD_NAMES, { ownerName: "tidelockAdapter's without" });
   const { failsFast = true, keyPrefix, ...safeguards } = omitUndefined(without);
   return {
     name,
     // Each permit has its own sequence of fencing tokens, so a semaphore as a whole is not fenced.
     fenced: kind?.permits === undefined,
-    ...(kind?.permits !== undefined && { permits: kind.permits }),
+    ...(kind?.permits !== undefined && { permits: Math.floor(kind.permits / (kind.count ?? 1)) }),
     takesSeveral: kind === undefined && !sharing,
     tells: { byUs: 1_000, afterJumpUs: CLOCK_CHECK_INTERVAL_US },
     start: ({ world, instances, terms }: PortContext) => {

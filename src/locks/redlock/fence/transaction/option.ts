@@ -106,7 +106,8 @@ function checkTx<Tx>(tx: Tx): Tx {
  * Options for {@link TransactionFence.using}: those of an exclusive lock, which apply to each attempt, and two of its own.
  * With `skipGracePeriod`, the default TTL is two seconds.
  */
-export interface FencedCallOptions extends Omit<LockOptions, 'shared' | 'permits' | 'renew' | 'signal'> {
+export interface FencedCallOptions
+  extends Omit<LockOptions, 'shared' | 'permits' | 'count' | 'renew' | 'signal'> {
   /**
    * How many times to start over after losing the lock, from 0 to 100. Your callback is never repeated once one of its transactions
    * has or may have committed. The first retry waits for a random time of up to 400 ms, and that limit doubles each time, up to 10 s.
