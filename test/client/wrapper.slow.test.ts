@@ -1,6 +1,6 @@
 /** Scripts and locks on wrapped clients, through restarts, failovers and swaps, against redis-server. */
 import { Redis } from 'ioredis';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { ManualWorld } from '../../src/base/world.ts';
 import { type LockClient, Redlock, type RedlockOptions } from '../../src/redlock.ts';
 import { defineScript } from '../../src/scripts.ts';

@@ -27,6 +27,7 @@ it.each<readonly [string, ExploreOptions]>([
   ['a mutex on a new server', twice({})],
   ['a mutex', { setup: warmUpLocks, ...twice({}) }],
   ['a semaphore with one permit', { setup: warmUpLocks, ...twice({ permits: 1 }) }],
+  ['two of three permits', { setup: warmUpLocks, ...twice({ permits: 3, count: 2 }) }],
   ['a fair lock', { setup: warmUpLocks, ...twice({ fair: true }) }],
   ['a reentrant lock', { setup: warmUpLocks, ...twice({ reentrant: true }) }],
   [
@@ -52,8 +53,8 @@ it.each<readonly [string, ExploreOptions]>([
   });
 });
 
-it('finds a lost update under a semaphore with two permits', async () => {
-  await expect(explore({ setup: warmUpLocks, ...twice({ permits: 2 }) })).rejects.toThrow(
+it.each([{ permits: 2 }, { permits: 4, count: 2 }])('finds a lost update under a semaphore with %o', async (options) => {
+  await expect(explore({ setup: warmUpLocks, ...twice(options) })).rejects.toThrow(
     /^The `finally` check returned false/,
   );
 });

@@ -24,14 +24,18 @@ describe('readers', () => {
     const [locks, writer] = [client(), client()];
     const countErrors = () =>
       /total_error_replies:\d+/.exec(String(nodes[0]!.engine.call('INFO', 'stats')))![0];
-    for (const each of [locks, writer]) await each.using('other', {}, async () => {});
+    const readThenWrite = async () => {
+      const reader = await locks.acquire('a', READ);
+      const waiting = writer.acquire('a', WRITE);
+      await flushPending();
+      await reader.extend();
+      await reader.release();
+      await (await waiting).release();
+    };
+    // The first calls load the scripts, and check the server.
+    await readThenWrite();
     const before = countErrors();
-    const reader = await locks.acquire('a', READ);
-    const waiting = writer.acquire('a', WRITE);
-    await flushPending();
-    await reader.extend();
-    await reader.release();
-    await (await waiting).release();
+    await readThenWrite();
     expect(countErrors()).toBe(before);
   });
 
