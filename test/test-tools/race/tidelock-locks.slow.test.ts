@@ -27,7 +27,6 @@ it.each<readonly [string, ExploreOptions]>([
   ['a mutex on a new server', twice({})],
   ['a mutex', { setup: warmUpLocks, ...twice({}) }],
   ['a semaphore with one permit', { setup: warmUpLocks, ...twice({ permits: 1 }) }],
-  ['two of three permits', { setup: warmUpLocks, ...twice({ permits: 3, count: 2 }) }],
   ['a fair lock', { setup: warmUpLocks, ...twice({ fair: true }) }],
   ['a reentrant lock', { setup: warmUpLocks, ...twice({ reentrant: true }) }],
   [
@@ -53,8 +52,19 @@ it.each<readonly [string, ExploreOptions]>([
   });
 });
 
-it.each([{ permits: 2 }, { permits: 4, count: 2 }])('finds a lost update under a semaphore with %o', async (options) => {
-  await expect(explore({ setup: warmUpLocks, ...twice(options) })).rejects.toThrow(
+it.each([{ permits: 2 }, { permits: 4, count: 2 }])(
+  'finds a lost update under a semaphore with %o',
+  async (options) => {
+    await expect(explore({ setup: warmUpLocks, ...twice(options) })).rejects.toThrow(
+      /^The `finally` check returned false/,
+    );
+  },
+);
+
+it('two of three permits exclude each other, until one of them is lost', async () => {
+  const options = { setup: warmUpLocks, ...twice({ permits: 3, count: 2 }), sharesMemory: false };
+  await expect(explore({ ...options, schedules: 100 })).resolves.toMatchObject({ tried: expect.any(Number) });
+  await expect(explore({ ...options, faults: ['lost lock'] })).rejects.toThrow(
     /^The `finally` check returned false/,
   );
 });
