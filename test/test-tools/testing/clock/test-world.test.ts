@@ -6,6 +6,7 @@ import { Cluster, manualClock, ReplicaSet } from '../../../../src/index.ts';
 import { Redlock } from '../../../../src/redlock.ts';
 import { Servers } from '../../../../src/test-tools/testing/servers.ts';
 import type { ServersOptions } from '../../../../src/test-tools/testing/servers-config.ts';
+import { unseedDefaultWorlds } from '../../../support/seeded-random.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -192,6 +193,7 @@ it.each<[string, object, string, unknown]>([
   ['Math.random', Math, 'random', 0.5],
   ['crypto.randomBytes', crypto, 'randomBytes', 'fixed'],
 ])("the servers and locks don't call a stub of %s", async (_, target, name, value) => {
+  unseedDefaultWorlds();
   const { engine, redis } = await start();
   const locks = new Redlock([engine]);
   onTestFinished(() => locks.close());
