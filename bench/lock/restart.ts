@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, Redis } from 'ioredis';
+import { Mutex } from 'redis-semaphore';
 import Redlock5 from 'redlock';
 import { slotOf } from '../../src/client/hash-slot.ts';
 import { startCluster } from '../../test/support/redis/redis-cluster.ts';
@@ -46,6 +47,13 @@ const LIBRARIES: Readonly<Record<string, (client: Client) => Using>> = {
         await callback();
         signal.throwIfAborted();
       });
+  },
+  'redis-semaphore': (client) => async (name, callback) => {
+    const mutex = new Mutex(client as Redis, name, { lockTimeout: TTL_MS, onLockLost: () => {} });
+    await mutex.acquire();
+    await callback();
+    if (!mutex.isAcquired) throw new Error('the lock was lost');
+    await mutex.release();
   },
 };
 
