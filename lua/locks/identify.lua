@@ -17,7 +17,6 @@
 --   previous_request=   the name of the request before this one
 --   alone=              `yes` if a client of this server alone has checked the record
 --   lists=              `list;details;rank;read_at_ms;ends_at_ms` for each list, separated by `|`
---   old_list=           the last list of a 0.17 client
 --- @include "part/head"
 --- @include "part/clock"
 --- @include "part/server-id"
@@ -25,8 +24,8 @@
 local tagged = read_head()
 local request_name, grace_ms, own_list, details, own_rank, own_read_at_ms, lease_ms, withdrawn = unpack(ARGV, 3, 10)
 local now, process = now_ms(), server_id() or '-'
-local identity, identified, previous_request, lists, old_list, since =
-  unpack(redis.call('HMGET', KEYS[1], 'identity', 'identified', 'asker', 'lists', 'quorum', 'since'))
+local identity, identified, previous_request, lists, since =
+  unpack(redis.call('HMGET', KEYS[1], 'identity', 'identified', 'asker', 'lists', 'since'))
 since = tonumber(since) or 0
 if since > now then
   return tagged('paused')
@@ -64,6 +63,6 @@ redis.call('HSET', KEYS[1], 'identity', identity, 'identified', string.format('%
 local policy = 'checked:' .. grace_ms
 local checks = redis.call('HMGET', KEYS[1], policy, policy .. ':new', policy .. ':disk', policy .. ':disk:new')
 return tagged(string.format(
-  'identified identity=%s now_ms=%.0f process=%s age_ms=%.0f previous_request=%s alone=%s lists=%s old_list=%s',
+  'identified identity=%s now_ms=%.0f process=%s age_ms=%.0f previous_request=%s alone=%s lists=%s',
   identity, now, process, now - math.max(identified_at_ms, since), previous_request or '-',
-  (checks[1] or checks[2] or checks[3] or checks[4]) and 'yes' or '-', lists == '' and '-' or lists, old_list or '-'))
+  (checks[1] or checks[2] or checks[3] or checks[4]) and 'yes' or '-', lists == '' and '-' or lists))

@@ -5,9 +5,7 @@ import { Cluster } from '../../src/embedded/topology/cluster.ts';
 import { Engine, manualClock } from '../../src/index.ts';
 import DropIn, { Lock as DropInLock } from '../../src/node-redlock.ts';
 import { LockLost, Redlock } from '../../src/redlock.ts';
-import { until } from '../support/until.ts';
 import { allowWarning, expectWarning } from '../support/warnings.ts';
-import { RELEASE_0_17 } from './redlock/released/index.ts';
 
 const KINDS = [
   ['a mutex', {}],
@@ -146,35 +144,11 @@ it('keeps the readers of an evicted read lock, and frees it when the last has re
   expect((await writer.tryAcquire('catalogue'))?.isHeld).toBe(true);
 });
 
-it('keeps writers out for a reader of 0.17, which lists no readers', async () => {
+it('keeps writers out if the backup of a read lock lists no readers, as 0.17 stored it', async () => {
   const { clock, engine, connect } = createEngine('volatile-lru');
-  const reader = await connect().acquire('catalogue', { shared: true, ttlMs: 9_000 });
-  await new RELEASE_0_17.Redlock([engine], { clock }).acquire('catalogue', { shared: true, ttlMs: 5_000 });
-  await reader.extend(9_500);
-  await reader.release();
-  evict(engine);
+  await connect().using('other', () => {});
+  engine.call('HSET', 'lock:record', 'held:lock:{catalogue}', `${clock.nowMs() + 5_000} readers`);
   expect(await connect().tryAcquire('catalogue')).toBeUndefined();
-});
-
-/** Each leaves 0.17 to free a lock that has a backup, which it doesn't remove on noeviction. */
-const MIXED_RELEASES: Record<string, (locks: Redlock, old: Redlock) => Promise<unknown>> = {
-  'is the last reader': async (locks, old) => {
-    const readers = [
-      await locks.acquire('job', { shared: true }),
-      await old.acquire('job', { shared: true }),
-    ];
-    for (const reader of readers) await reader.release();
-  },
-  'adopts a ticket': async (locks, old) =>
-    (await old.adopt(await (await locks.acquire('job')).transfer())).release(),
-  'releases by force': async (locks, old) =>
-    old.forceRelease('job', { token: (await locks.acquire('job')).token }),
-};
-
-it.each(Object.keys(MIXED_RELEASES))('frees a lock on noeviction if 0.17 %s', async (name) => {
-  const { clock, engine, connect } = createEngine();
-  await MIXED_RELEASES[name]!(connect(), new RELEASE_0_17.Redlock([engine], { clock }));
-  expect((await connect().tryAcquire('job'))?.isHeld).toBe(true);
 });
 
 it("extends the backup of a lock that the drop-in has rebuilt from another process's value", async () => {
@@ -209,17 +183,6 @@ it('removes the backup of a lock that is released while its hash slot migrates',
   await cluster.moveSlot('job', cluster.nodes.find((node) => node !== cluster.masterOf('job'))!).keys(1);
   expect(await lock.release()).toMatchObject({ wasHeld: true });
   expect(backups()).toEqual([]);
-});
-
-it('leaves no backup behind when it passes a lock on to a waiter of 0.17', async () => {
-  const { clock, engine, connect } = createEngine();
-  const lock = await connect().acquire('job');
-  const waiting = new RELEASE_0_17.Redlock([engine], { clock }).using('job', () => 'done');
-  await until('the waiter to queue', () => engine.call('ZCARD', 'lock:wait:{job}') === 1);
-  await clock.advanceAsync(100);
-  await lock.release();
-  expect([await waiting, backupsIn(engine)]).toEqual(['done', []]);
-  expect((await connect().tryAcquire('job'))?.isHeld).toBe(true);
 });
 
 it('waits after allkeys-lru has evicted the record, even if CONFIG RESETSTAT has hidden that', async () => {

@@ -6,7 +6,7 @@ local backup_fields = {}
 local MAX_FIELDS_PER_COMMAND = 1000
 
 -- Returns the time, and the lock's content or false for a read lock. The third result is whether part/backup-readers.lua lists all
--- its readers. A leading zero says so, which a client of 0.17 drops when it adds a reader without listing it.
+-- its readers. A leading zero says so. Backups that 0.17 has stored lack it.
 function backup_fields.parse(backup)
   local ends_ms, content = string.match(backup, '^(%d+) (.*)')
   return tonumber(ends_ms), content ~= 'readers' and content, string.sub(ends_ms, 1, 1) == '0'

@@ -11,7 +11,7 @@ interface Lease {
 }
 
 export function identify({ record, nowMs, host }: Server, params: IdentifyParams): Reply {
-  const { identity = params.name, identified = '', asker = '-', quorum = '-', since = 0 } = record;
+  const { identity = params.name, identified = '', asker = '-', since = 0 } = record;
   if (since > nowMs) return ['paused'];
   const process = host.offers.info ? host.id : '-';
   const [storedAtMs, storedProcess] = identified.split(' ');
@@ -34,7 +34,6 @@ export function identify({ record, nowMs, host }: Server, params: IdentifyParams
     previous_request: asker,
     alone: isUsedAlone ? 'yes' : '-',
     lists: lists || '-',
-    old_list: quorum,
   });
 }
 

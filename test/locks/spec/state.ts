@@ -73,7 +73,6 @@ export type RecordFields = Partial<Expiring> & {
     | 'identified'
     | 'asker'
     | 'lists'
-    | 'quorum'
     | `checked:${string}`]?: string | undefined;
 };
 

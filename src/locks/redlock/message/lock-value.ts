@@ -59,7 +59,7 @@ export class LockValues {
  * whitespace and at the characters that delimit a value there.
  */
 export function createValuePattern(): RegExp {
-  return new RegExp(String.raw`[0-9a-f]{${2 * CLIENT_ID_BYTES}}-p?\d+(?:[~@][^\s|"\\]*)?`, 'g');
+  return new RegExp(String.raw`[0-9a-f]{${2 * CLIENT_ID_BYTES}}-\d+(?:[~@][^\s|"\\]*)?`, 'g');
 }
 
 /** Returns the number in one of this client's values. A later attempt has a larger one. */
@@ -67,8 +67,7 @@ export function sequenceNumberOf(value: string): number {
   return Number(/(?<!\d)(\d+)[~@]/.exec(value)?.[1]);
 }
 
-/** 0.17 puts a `p` before the number of a permit's value. */
-const SINGLE_SERVER_VALUE_PATTERN = new RegExp(String.raw`^r?[0-9a-f]{${2 * CLIENT_ID_BYTES}}-p?0\d+[~@]`);
+const SINGLE_SERVER_VALUE_PATTERN = new RegExp(String.raw`^r?[0-9a-f]{${2 * CLIENT_ID_BYTES}}-0\d+[~@]`);
 
 /** Whether a value comes from a client with only one server. */
 export function isSingleServerValue(value: string): boolean {

@@ -58,8 +58,6 @@ export interface IdentityReply {
   readonly previousRequestName: string | undefined;
   readonly hasSingleServerClient: boolean;
   readonly lists: readonly StoredList[];
-  /** The last list of a 0.17 client. It has no lease and no rank. */
-  readonly oldList: StoredList | undefined;
 }
 
 export type IdentifyReply = IdentityReply | { readonly kind: 'paused' };
@@ -112,7 +110,6 @@ function parseIdentity(answer: Answer): IdentifyReply | undefined {
   const [kind] = answer;
   if (kind !== 'identified') return kind === 'paused' ? { kind } : undefined;
   const field = (name: string) => (findField(answer, name) === NONE ? undefined : findField(answer, name));
-  const [readAtMs, ...oldList] = field('old_list')?.split(',') ?? [];
   return {
     kind,
     identity: field('identity') ?? '',
@@ -122,7 +119,6 @@ function parseIdentity(answer: Answer): IdentifyReply | undefined {
     previousRequestName: field('previous_request'),
     hasSingleServerClient: field('alone') === 'yes',
     lists: field('lists')?.split('|').map(parseList) ?? [],
-    oldList: readAtMs === undefined ? undefined : parseList(`${oldList.join(',')};;0;${readAtMs}`),
   };
 }
 

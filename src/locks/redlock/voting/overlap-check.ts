@@ -16,7 +16,6 @@ import {
   type SetupConflict,
 } from '../failure/setup-conflict.ts';
 import type { ReplyListener, RequestBatcher } from '../instance/request-batcher.ts';
-import { warnOfOtherServers } from '../instance/warning.ts';
 import type { Failure } from '../message/answer.ts';
 import type { LockValues } from '../message/lock-value.ts';
 import type { RestartPolicy } from '../message/restart-policy.ts';
@@ -34,7 +33,6 @@ import type { InstanceSelector } from './instance-selector.ts';
 import {
   canBypass,
   canWin,
-  compareList,
   findDuplicates,
   findOverlap,
   findOwnRank,
@@ -454,16 +452,10 @@ export class OverlapCheck {
   }
 
   #noteReply(survey: Survey, reply: IdentityReply, index: number): void {
-    const { instanceSelector, settings } = this.context;
+    const { instanceSelector } = this.context;
     const rank = findOwnRank(survey, reply);
     if (Number.isFinite(rank)) this.#ranks[index] = rank;
     if (reply.hasSingleServerClient) instanceSelector.addShared(index);
-    // A 0.17 client can't be refused, and its list only shows that it is running if it was read after this one was stored.
-    if (reply.oldList === undefined || reply.oldList.readAtMs <= rank) return;
-    const overlap = compareList(survey, reply.oldList, reply);
-    if (overlap.kind !== 'missing') return;
-    const [count, shared] = [overlap.other.servers.length, this.#nameAll(overlap.shared).join(', ')];
-    warnOfOtherServers(settings.prefix, `uses ${count} servers, and shares only ${shared} with this one`);
   }
 
   /** Removes this client's list, so that it can't get a later client refused. One that may have won locks is left to expire. */

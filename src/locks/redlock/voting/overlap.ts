@@ -203,7 +203,7 @@ function listRivals(survey: Survey): readonly Rival[] {
 }
 
 /** @param source a reply that contains the other list */
-export function compareList(survey: Survey, other: StoredList, source: IdentityReply): Overlap {
+function compareList(survey: Survey, other: StoredList, source: IdentityReply): Overlap {
   const listAgeMs = source.serverTimeMs - other.readAtMs + survey.tookMs;
   const shared: number[] = [];
   const unidentified: number[] = [];

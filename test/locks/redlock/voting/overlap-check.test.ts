@@ -13,7 +13,7 @@ import {
 import { type Node, quorumFixture } from '../../../support/redlock/quorum.ts';
 import { allowWarning, captureWarnings } from '../../../support/warnings.ts';
 import { runParameters } from '../../deployment.ts';
-import { RELEASE_0_17 } from '../released/index.ts';
+import { LAST_RELEASE } from '../released/index.ts';
 
 const TTL_MS = 10_000;
 const REFUSAL = 'is already using the servers';
@@ -480,17 +480,12 @@ describe('beside a client of one server', () => {
   });
 });
 
-it.each([
-  ['abc', 0],
-  ['abd', 1],
-])('beside 0.17 on %s, abc keeps working and prints %i warning(s)', async (list, count) => {
+it('clients of the last release with the same servers work beside these, without a warning', async () => {
   const { clock, prefix, connect, start, use, warmUp } = fixture();
   await warmUp();
   const warnings = captureWarnings('TIDELOCK_OTHER_SETUP');
-  await use([start('abc'), new RELEASE_0_17.Redlock(connect(list), { clock, prefix })], 20);
-  expect(warnings).toEqual(
-    new Array(count).fill(expect.stringContaining('uses 3 servers, and shares only a, b')),
-  );
+  await use([start('abc'), new LAST_RELEASE.Redlock(connect('abc'), { clock, prefix })], 20);
+  expect(warnings).toEqual([]);
 });
 
 describe('the comparison', () => {
