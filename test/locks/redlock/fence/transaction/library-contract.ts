@@ -1,4 +1,5 @@
 /** Tests what each adapter assumes about its library, and the traps that only that library has. */
+import { pipeline } from 'node:stream/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { OutcomeUnknown, type SqlDialect } from '../../../../../src/redlock.ts';
 import { loadDriver } from '../../../../support/race/other-databases.ts';
@@ -273,6 +274,29 @@ function testPg({ getSubject }: Library): void {
     expect([String(Object(error).cause), amounts]).toEqual([expect.stringContaining("wasn't sent"), [1]]);
   });
 
+  it('goes on after cursors that were closed without being read', async () => {
+    const result = await runFenced(getSubject(), async ({ tx, write }) => {
+      for (const amount of [1, 2])
+        await Object(tx)
+          .query(new (loadDriver('pg-cursor'))(`SELECT ${amount}`))
+          .close();
+      await write(1);
+    });
+    expect(result).toMatchObject({ amounts: [1] });
+  });
+
+  it('sends the arguments as they were when you called query', async () => {
+    const result = await runFenced(getSubject(), async ({ tx }) => {
+      const row = { amount: 1 };
+      const first = Object(tx).query("INSERT INTO ledger VALUES (($1::json ->> 'amount')::int)", [row]);
+      row.amount = 9;
+      const config = { text: 'INSERT INTO ledger VALUES ($1)', values: [0] };
+      const others = [2, 3].map((amount) => Object(tx).query(Object.assign(config, { values: [amount] })));
+      await Promise.all([first, ...others]);
+    });
+    expect(result).toMatchObject({ amounts: [1, 2, 3] });
+  });
+
   it('refuses a late statement through its callback', async () => {
     let late: Promise<unknown> | undefined;
     const result = await runFenced(getSubject(), async ({ tx, write }) => {
@@ -286,6 +310,18 @@ function testPg({ getSubject }: Library): void {
 }
 
 function testPostgresJs({ getSubject }: Library): void {
+  it('copies rows in, also right behind another statement', async () => {
+    const result = await runFenced(getSubject(), async ({ tx }) => {
+      const sql: Untyped = tx;
+      const [, stream] = await Promise.all([
+        sql`LOCK TABLE ledger`.execute(),
+        sql`COPY ledger FROM STDIN`.writable(),
+      ]);
+      await pipeline(['1\n', '2\n'], stream);
+    });
+    expect(result).toMatchObject({ amounts: [1, 2] });
+  });
+
   it('recovers from an error in a savepoint, and refuses the writes that follow a COMMIT in one', async () => {
     const { stack } = getSubject();
     const result = await runFenced(getSubject(), async ({ tx }) => {

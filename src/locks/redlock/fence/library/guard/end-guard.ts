@@ -17,6 +17,7 @@ export class EndGuard {
   /** Only set while the callback's statements run. Those of the fence and the library pass unchecked. */
   #isOpen: (() => Promise<boolean>) | undefined;
   #queue: Promise<unknown> = Promise.resolve();
+  #pendingCount = 0;
   #state: 'open' | 'unclear' | 'ended' = 'open';
 
   get isActive(): boolean {
@@ -46,23 +47,36 @@ export class EndGuard {
       );
   }
 
-  async send<T>(send: () => T | PromiseLike<T>, isHarmless: (reply: T) => boolean): Promise<T> {
+  /**
+   * Sends at once unless it has to wait, because drivers read their arguments when they are called.
+   * @param canSkipCheck whether the driver can rule out that this statement commits by itself
+   */
+  async send<T>(
+    send: () => T | PromiseLike<T>,
+    isHarmless: (reply: T) => boolean,
+    canSkipCheck?: () => boolean,
+  ): Promise<T> {
     const isOpen = this.#isOpen;
     if (isOpen === undefined) return send();
-    const result = this.#queue.then(async () => {
-      // The question fails in an aborted transaction, where no statement can write.
-      if (this.#state === 'unclear')
-        await isOpen().then(
-          (answer) => (this.#state = answer ? 'open' : 'ended'),
-          () => {},
-        );
-      const before = this.#state;
-      if (before === 'ended') throw createEndedError();
-      this.#state = 'unclear';
-      const reply = await send();
-      if (isHarmless(reply)) this.#state = before;
-      return reply;
-    });
+    const run = async () => {
+      try {
+        // The question fails in an aborted transaction, where no statement can write.
+        if (this.#state === 'unclear' && !canSkipCheck?.())
+          await isOpen().then(
+            (answer) => (this.#state = answer ? 'open' : 'ended'),
+            () => {},
+          );
+        const before = this.#state;
+        if (before === 'ended') throw createEndedError();
+        this.#state = 'unclear';
+        const reply = await send();
+        if (isHarmless(reply)) this.#state = before;
+        return reply;
+      } finally {
+        this.#pendingCount--;
+      }
+    };
+    const result = this.#pendingCount++ === 0 ? run() : this.#queue.then(run);
     this.#queue = Promise.allSettled([result]);
     return result;
   }

@@ -3,7 +3,6 @@
  * pipeline, so unlike an end guard, this makes no statement wait for another. It only holds back a reply that may mean the end.
  */
 import type { IsOpen, LimitCallback, Work } from '../../transaction/option.ts';
-import { hasHarmlessTag } from './end-guard.ts';
 import { createEndedError } from './statement-gate.ts';
 
 export interface Sql {
@@ -18,6 +17,15 @@ export function sendUnchanged(sql: Sql, text: string): unknown {
   return query.transform?.(false) ?? query;
 }
 
+/**
+ * A needless check can fail, for example during a `COPY`, and the driver then fails the transaction. The reply to `COPY` is a
+ * stream, and the reply to several statements has no tag.
+ */
+function mayHaveEnded(reply: unknown): boolean {
+  const { command } = Object(reply);
+  return Array.isArray(reply) && (typeof command !== 'string' || /^(COMMIT|ROLLBACK|PREPARE)/.test(command));
+}
+
 export function runWatched(sql: Sql, work: Work<Sql>): Promise<unknown> {
   let isOpen: IsOpen | undefined;
   let hasEnded = false;
@@ -27,7 +35,7 @@ export function runWatched(sql: Sql, work: Work<Sql>): Promise<unknown> {
     const ask = isOpen?.bind(undefined, (text) => sendUnchanged(own, text));
     if (resolve !== undefined && ask !== undefined)
       query.resolve = async (reply) => {
-        if (!hasHarmlessTag(reply) && !(await ask().catch(() => true))) hasEnded = true;
+        if (mayHaveEnded(reply) && !(await ask().catch(() => true))) hasEnded = true;
         resolve(reply);
       };
     return query;
