@@ -18,6 +18,8 @@ export interface InfoSources {
 export function buildPersistenceInfo(core: Core, sources: InfoSources): PersistenceInfo {
   const { jobs, files, progress, lastLoad } = sources;
   const isSaveRunning = isSaving(jobs.state);
+  // Backup scripts poll this after a BGSAVE, which may have to wait for the rewrite of a temporary AOF.
+  const isSaveDelayed = files?.aof.isTemporary === true && jobs.findWaiting('snapshot') !== undefined;
   const { keysWritten = 0, initialKeyCount = 0 } = (isSaveRunning && progress) || {};
   return {
     loading: core.keyspace.isLoading ? 1 : 0,
@@ -29,7 +31,7 @@ export function buildPersistenceInfo(core: Core, sources: InfoSources): Persiste
     current_save_keys_processed: keysWritten,
     current_save_keys_total: initialKeyCount,
     rdb_changes_since_last_save: core.stats.unsavedChanges,
-    rdb_bgsave_in_progress: isSaveRunning ? 1 : 0,
+    rdb_bgsave_in_progress: isSaveRunning || isSaveDelayed ? 1 : 0,
     rdb_last_save_time: sources.lastSaveAtSeconds,
     rdb_last_bgsave_status: jobs.state.snapshotFailedAtMs === undefined ? 'ok' : 'err',
     rdb_last_bgsave_time_sec: jobs.lastSeconds.snapshot ?? -1,

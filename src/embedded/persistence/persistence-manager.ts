@@ -143,11 +143,13 @@ export class PersistenceManager implements Persistence {
     schedules,
     isPatient,
   }: Parameters<Persistence['saveInBackground']>[0]): 'started' | 'scheduled' {
-    this.#requireFiles();
+    const { aof } = this.#requireFiles();
     const { state } = this.#jobs;
     if (state.phase === 'closed') throw ENGINE_CLOSED;
     if (isSaving(state)) throw SAVE_IN_PROGRESS;
-    if (state.running !== undefined && !isPatient && !schedules) throw AOF_REWRITE_IN_PROGRESS;
+    // With `appendonly no`, clients don't expect a rewrite to be in the way.
+    const waits = isPatient || schedules || (aof.isTemporary && this.#isRewriting);
+    if (state.running !== undefined && !waits) throw AOF_REWRITE_IN_PROGRESS;
     return this.#startOrSchedule('snapshot', schedules);
   }
 

@@ -54,6 +54,23 @@ it('keeps the writes of several runs that were all killed', async () => {
   expect(await readValue({ dir })).toBe('123');
 });
 
+it("doesn't give a killed engine's writes to one with another dbfilename", async () => {
+  const dir = await killAfter('APPEND k +new');
+  const other = { dir, dbfilename: 'other.rdb' };
+  await expect(Engine.open(other)).rejects.toThrow('a killed engine with the dbfilename dump.rdb');
+  expect([await readValue({ dir }), await readValue(other)]).toEqual(['old+new', 'nothing']);
+});
+
+it('accepts BGSAVE during a rewrite, and shows it as in progress until the snapshot is written', async () => {
+  const dir = await createFixture();
+  await using engine = await Engine.open({ dir });
+  for (const request of split('SET k new; BGREWRITEAOF; BGSAVE')) engine.call(...request);
+  await until('the snapshot', () =>
+    String(engine.call('INFO', 'persistence')).includes('rdb_bgsave_in_progress:0'),
+  );
+  expect(readFileSync(join(dir, SNAPSHOT), 'latin1')).toContain('\x01k\x03new');
+});
+
 it('keeps the data of restore() across a kill', async () => {
   const dir = await createFixture();
   await using other = new Engine();
