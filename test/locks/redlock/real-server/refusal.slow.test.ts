@@ -51,7 +51,7 @@ const FAULTY_SERVERS: readonly (readonly [string, (cleanups: Cleanups) => Promis
         await replica.call('REPLICAOF', '127.0.0.1', String(master.port));
         return { client: ioredis(cleanups, replica.port) };
       },
-      /READONLY You can't write against a read only replica/,
+      /READONLY locks need the master, and this server is a replica/,
     ],
     [
       'is a disconnected replica with replica-serve-stale-data no',
