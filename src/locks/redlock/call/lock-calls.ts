@@ -80,7 +80,7 @@ export class LockCalls {
   /** Starts the call. In a burst, it first waits for the rounds that are ahead of it. */
   #admit(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
     const { throttle, cancellations, settings } = this.context;
-    this.#shutdown.assertAdmitted(request.resources);
+    if (!request.isAdmitted) this.#shutdown.assertAdmitted(request.resources);
     if (request.asyncContext.deferCall?.(this, request, resolve)) return;
     if (request.options.count > 1) {
       resolve(gatherPermits(request, this.context, (part) => this.acquireValidated(part)));

@@ -26,6 +26,8 @@ export interface LockRequest extends CallerParams {
   readonly asyncContext: AsyncContext;
   /** Set for a call that has waited in a burst: when it was made, on the monotonic clock. */
   readonly calledAtMs?: number;
+  /** Set for the parts of a call with `count`. A drain that has begun since the call doesn't refuse them. */
+  readonly isAdmitted?: true;
   /** Set for a caller that adopts a transferred lock. */
   readonly transferTicket?: TransferTicket;
   /** Set for a caller of tidelock/node-redlock, which waits and retries in its own way. */

@@ -12,7 +12,7 @@ import { LockLost } from '../error.ts';
 import { startRenewal } from '../hold/renewal.ts';
 import { gateKeysOf } from '../message/key.ts';
 import type { Settings } from '../option.ts';
-import type { QuorumContext } from '../voting/quorum-context.ts';
+import { flushRequests, type QuorumContext } from '../voting/quorum-context.ts';
 import { withLockScope } from './callback.ts';
 import type { LockRequest } from './lock-request.ts';
 
@@ -23,7 +23,7 @@ const MIN_FRESH_SHARE = 0.9;
 /** A caller starts again if it loses the gate or a permit while it waits, as in an outage. */
 const MAX_ATTEMPTS = 8;
 
-type Context = Pick<QuorumContext, 'settings' | 'cancellations'>;
+type Context = Pick<QuorumContext, 'settings' | 'cancellations' | 'batchers'>;
 type Acquire = (request: LockRequest) => Promise<Lock>;
 
 /** Acquires all permits or none. @throws as for one permit */
@@ -31,6 +31,7 @@ export async function gatherPermits(request: LockRequest, context: Context, acqu
   let refusalCount = 0;
   const part: LockRequest = {
     ...request,
+    isAdmitted: true,
     options: { ...request.options, count: 1, maxHoldMs: Number.POSITIVE_INFINITY },
     // All parts share the call's deadline, and count as one refusal.
     calledAtMs: request.calledAtMs ?? context.settings.world.monotonicMs(),
@@ -47,6 +48,8 @@ export async function gatherPermits(request: LockRequest, context: Context, acqu
         throw error;
     } finally {
       void gate?.held.release();
+      // A failed call doesn't wait for its releases, but its caller may quit the clients next.
+      flushRequests(context);
     }
   }
 }
@@ -109,7 +112,7 @@ async function gatherOnce(
     cancellations.throwIfClosed(resources);
     for (const permit of permits) permit.ensureValid();
   } catch (error) {
-    await Promise.all(permits.map(({ held }) => held.release()));
+    for (const { held } of permits) void held.release();
     throw error;
   } finally {
     for (const cleanUp of cleanUps) cleanUp();

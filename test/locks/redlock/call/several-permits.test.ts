@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { slotOf } from '../../../../src/client/hash-slot.ts';
 import { gateKeysOf, permitKeysOf } from '../../../../src/locks/redlock/message/key.ts';
-import { type Lock, LockLost, type LockOptions, Redlock } from '../../../../src/redlock.ts';
+import { type Instance, type Lock, LockLost, type LockOptions, Redlock } from '../../../../src/redlock.ts';
 import { quickOrFull } from '../../../support/effort.ts';
 import { advanceTime, advanceUntilSettled, serviceFixture } from '../../../support/redlock/quorum.ts';
 import { type LinkState, Network } from '../../../support/redlock/virtual-network.ts';
@@ -186,6 +186,58 @@ describe.each([1, 3])('several permits on %i servers', (servers) => {
     const closing = locks.using('api', () => locks.using('api', FOUR, () => void locks.close()));
     await settle(closing);
     await expect(locks.acquire('api', FOUR)).rejects.toThrow('the locks are closed');
+  });
+});
+
+describe.each([1, 3])('a call that is gathering permits on %i servers', (servers) => {
+  /** Another client holds eight of the ten permits. */
+  async function setUp() {
+    const network = new Network(servers, [0.3, 0.3], 1);
+    const other = new Redlock(network.connect(), { world: network.world });
+    return { network, other, held: await network.run(other.acquire('api', { permits: 10, count: 8 })) };
+  }
+
+  it('has sent all its releases when it fails, so its caller can quit the clients', async () => {
+    const { network, other, held } = await setUp();
+    let hasQuit = false;
+    const clients = network.connect().map(
+      (instance): Instance => ({
+        ...instance,
+        evaluate: (...call) => (hasQuit ? Promise.reject(new Error('quit')) : instance.evaluate(...call)),
+      }),
+    );
+    const locks = new Redlock(clients, { world: network.world, quarantineNewServers: false });
+    await network.run(locks.acquire('api', { ...FOUR, waitMs: 200 }).catch(() => (hasQuit = true)));
+    await network.run(held.release());
+    const all = await network.run(other.acquire('api', { permits: 10, count: 10, waitMs: 2_000 }));
+    expect([hasQuit, all.isHeld]).toEqual([true, true]);
+  });
+
+  it('rejects at once when its signal aborts, even if Redis is silent', async () => {
+    const { network } = await setUp();
+    const [locks, controller] = [
+      new Redlock(network.connect(), { world: network.world }),
+      new AbortController(),
+    ];
+    const outcome = locks.acquire('api', { ...FOUR, signal: controller.signal }).catch((error) => error);
+    await network.run(network.sleep(200));
+    for (const link of network.links[1]!) link.setState('silent');
+    const abortedAtMs = network.nowMs;
+    controller.abort();
+    expect(await network.run(outcome)).toBe(controller.signal.reason);
+    expect(network.nowMs - abortedAtMs).toBeLessThan(50);
+  });
+
+  it('may finish during a drain, like any call that came before it', async () => {
+    const { network, held } = await setUp();
+    const locks = new Redlock(network.connect(), { world: network.world });
+    const calls = [1, 2].map(() => locks.using('api', FOUR, ({ slots }) => slots.length));
+    network.after(200, () => void held.release());
+    expect(await network.run(Promise.all([...calls, locks.close({ drainMs: 5_000 })]))).toEqual([
+      4,
+      4,
+      undefined,
+    ]);
   });
 });
 
