@@ -9,6 +9,7 @@ import type { Lock } from '../api/lock.ts';
 import { awaitAll, PermitsLock } from '../api/permits-lock.ts';
 import { elapsedMs, readClocks } from '../core/validity.ts';
 import { LockLost } from '../error.ts';
+import { findAbortedWait, recordAbortedWait } from '../failure/aborted-wait.ts';
 import { startRenewal } from '../hold/renewal.ts';
 import { gateKeysOf } from '../message/key.ts';
 import type { Settings } from '../option.ts';
@@ -77,20 +78,22 @@ async function gatherOnce(
   { options, resources }: LockRequest,
   { gate, acquirePermit, cancellations }: Attempt,
 ): Promise<Lock> {
-  const loss = new AbortController();
-  const signal = options.signal === undefined ? loss.signal : AbortSignal.any([loss.signal, options.signal]);
+  const stop = new AbortController();
+  const { signal } = stop;
   const permits: Lock[] = [];
   // `close` would otherwise take these locks for ones that the application is using, and leave them to expire.
   const cleanUps = [
     cancellations.onClose(() => {
       for (const each of [gate, ...permits]) void each?.held.release();
     }),
+    // A signal from `AbortSignal.any` would stay in memory for as long as the caller's.
+    cancellations.listen(options.signal, () => options.signal?.aborted && stop.abort(options.signal.reason)),
   ];
   const watch = ({ held }: Lock) =>
     cleanUps.push(
       held.upkeep
         .ensureNotifier()
-        .addListener(() => cancellations.isClosed || loss.abort(held.lossRecord?.loss)),
+        .addListener(() => cancellations.isClosed || stop.abort(held.lossRecord?.loss)),
     );
   const gatherOne = async () => {
     const permit = await acquirePermit(signal);
@@ -99,6 +102,7 @@ async function gatherOnce(
     if (!options.renew) cleanUps.push(startRenewal(permit.held));
   };
   try {
+    options.signal?.throwIfAborted();
     if (gate !== undefined) watch(gate);
     const results = await Promise.allSettled(Array.from({ length: options.count }, gatherOne));
     const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
@@ -113,6 +117,7 @@ async function gatherOnce(
     for (const permit of permits) permit.ensureValid();
   } catch (error) {
     for (const { held } of permits) void held.release();
+    recordAbortedWait(options.signal, resources, () => findAbortedWait(signal));
     throw error;
   } finally {
     for (const cleanUp of cleanUps) cleanUp();

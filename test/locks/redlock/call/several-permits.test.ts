@@ -1,9 +1,18 @@
 /** The option `count`: several permits of a semaphore in one call. */
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import * as fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { slotOf } from '../../../../src/client/hash-slot.ts';
 import { gateKeysOf, permitKeysOf } from '../../../../src/locks/redlock/message/key.ts';
-import { type Instance, type Lock, LockLost, type LockOptions, Redlock } from '../../../../src/redlock.ts';
+import {
+  type Instance,
+  type Lock,
+  LockLost,
+  type LockOptions,
+  LockUnavailable,
+  Redlock,
+} from '../../../../src/redlock.ts';
 import { quickOrFull } from '../../../support/effort.ts';
 import { advanceTime, advanceUntilSettled, serviceFixture } from '../../../support/redlock/quorum.ts';
 import { type LinkState, Network } from '../../../support/redlock/virtual-network.ts';
@@ -228,6 +237,15 @@ describe.each([1, 3])('a call that is gathering permits on %i servers', (servers
     expect(network.nowMs - abortedAtMs).toBeLessThan(50);
   });
 
+  it('explains an abort whose reason is a string', async () => {
+    const { network, other } = await setUp();
+    const controller = new AbortController();
+    network.after(200, () => controller.abort('enough'));
+    const call = other.acquire('api', { ...FOUR, signal: controller.signal });
+    expect(await network.run(call.catch((error) => error))).toBe('enough');
+    expect(LockUnavailable.from(controller.signal)?.isContention).toBe(true);
+  });
+
   it('may finish during a drain, like any call that came before it', async () => {
     const { network, held } = await setUp();
     const locks = new Redlock(network.connect(), { world: network.world });
@@ -248,6 +266,27 @@ it.each<[LockOptions, string]>([
   [{ ...FOUR, reentrant: true }, 'reentrant'],
 ])('%o is refused', async (options, message) => {
   await expect(serviceFixture().pod().acquire('api', options)).rejects.toThrow(message);
+});
+
+it("a signal that outlives many calls doesn't keep their own signals in memory", async () => {
+  const [locks, { signal }] = [serviceFixture().pod(), new AbortController()];
+  const listenedTo: WeakRef<AbortSignal>[] = [];
+  // A spy would keep the signals itself.
+  AbortSignal.prototype.addEventListener = function (
+    this: AbortSignal,
+    ...args: Parameters<EventTarget['addEventListener']>
+  ) {
+    listenedTo.push(new WeakRef(this));
+    EventTarget.prototype.addEventListener.apply(this, args);
+  };
+  onTestFinished(() => void Reflect.deleteProperty(AbortSignal.prototype, 'addEventListener'));
+  for (let i = 0; i < 30; i++) await locks.using('api', { ...FOUR, signal }, () => {});
+  await new Promise(setImmediate);
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  expect(listenedTo.length).toBeGreaterThanOrEqual(30);
+  expect(listenedTo.filter((each) => each.deref() !== undefined).length).toBeLessThan(10);
+  expect(signal.aborted).toBe(false);
 });
 
 it("several permits can't be transferred", async () => {
