@@ -1,6 +1,6 @@
 /** Keeps the guard's wrappers in directories that are named after their content, so that all runs can share them. */
 import fs from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { quoteForSh } from '../../../base/shell-word.ts';
 import { mainGlobal } from '../../intercept/base/realm.ts';
 import { loadBuiltIn } from './built-in.ts';
@@ -14,21 +14,26 @@ const { accessSync, existsSync, lstatSync, mkdirSync, renameSync, symlinkSync, w
 export const DIRECTORY_PLACEHOLDER = '<directory>';
 
 type Scripts = Readonly<Record<string, string>>;
-type Links = readonly (readonly [name: string, target: string])[];
+export type Links = readonly (readonly [name: string, target: string])[];
 
 /**
- * Returns a directory with these files: in the cache of the `node_modules` that contains the guard, or else in the temporary directory.
+ * Returns a directory with these files, in the temporary directory. The cache in `node_modules` is only the second choice, because
+ * a script that clears it would lose its guard.
  * @throws Error if neither can be written, or lets programs run
  */
 export function installWrappers(guardFile: string, scripts: Scripts, links: Links = []): string {
-  const name = WRAPPER_PREFIX + hashText(JSON.stringify([mainGlobal.process.geteuid?.(), scripts, links]));
-  const packages = /^[^:]*?\/node_modules\//.exec(guardFile)?.[0];
+  const installIn = (parent: string): string => {
+    // The scripts contain their own path, so a project that has moved needs new ones.
+    const hash = hashText(JSON.stringify([parent, mainGlobal.process.geteuid?.(), scripts, links]));
+    return fillDirectory(join(parent, WRAPPER_PREFIX + hash), scripts, links);
+  };
   try {
-    if (packages !== undefined) return fillDirectory(join(packages, '.cache', name), scripts, links);
-  } catch {
-    // The temporary directory may still work.
+    return installIn(resolve(loadBuiltIn('os').tmpdir()));
+  } catch (error) {
+    const packages = /^[^:]*?\/node_modules\//.exec(guardFile)?.[0];
+    if (packages === undefined) throw error;
+    return installIn(join(packages, '.cache'));
   }
-  return fillDirectory(join(loadBuiltIn('os').tmpdir(), name), scripts, links);
 }
 
 export function fillDirectory(directory: string, scripts: Scripts, links: Links = []): string {

@@ -15,10 +15,10 @@ import { GUARD_FILE, toInlineFlag, toRequireFlag, WRAPPER_PREFIX } from './flags
 import { ALLOWED_CALLS_FILE, WORD_END } from './redis-cli.ts';
 import { formatRule, type GuardRule } from './rule.ts';
 import { printLine } from './verdict.ts';
-import { DIRECTORY_PLACEHOLDER, fillDirectory, installWrappers } from './wrapper-directory.ts';
+import { DIRECTORY_PLACEHOLDER, fillDirectory, installWrappers, type Links } from './wrapper-directory.ts';
 
 // Captured now, because tests may spy on these functions or replace them.
-const { closeSync, existsSync, openSync, readFileSync, readSync } = fs;
+const { closeSync, existsSync, lstatSync, openSync, readFileSync, readSync } = fs;
 
 export const CLI_PROGRAMS = ['redis-cli', 'valkey-cli'];
 /** Scripts look for these beside `node`. */
@@ -31,7 +31,7 @@ const installedEntries = oncePerProcess('installed programs', () => {
   return entries.slice(entries.findIndex((entry) => entry.startsWith(RULE_ENTRY)) + 1);
 });
 
-/** Returns a `PATH` on which each wrapper directly precedes the program that it hides. A script may test whether that is installed. */
+/** Returns a `PATH` with a wrapper for each program that it contains. A script may test whether one is installed. */
 export function addWrappers(path: string, file: string, rule: GuardRule): string {
   const entries = path.split(':').filter((entry) => !entry.includes(`/${WRAPPER_PREFIX}`));
   const find = (name: string, from = 0) =>
@@ -39,11 +39,11 @@ export function addWrappers(path: string, file: string, rule: GuardRule): string
   try {
     const nodeAt = find('node');
     if (nodeAt >= 0) {
-      const links = NODE_SIBLINGS.flatMap((name) => {
+      const siblings = NODE_SIBLINGS.flatMap((name) => {
         const entry = entries[find(name, nodeAt)];
         return entry === undefined ? [] : [[name, resolve(entry, name)] as const];
       });
-      entries.splice(nodeAt, 0, installWrappers(file, { node: createGuardingNodeWrapper(file) }, links));
+      entries.splice(nodeAt, 0, installNodeWrapper(file, siblings));
     }
     const cliAt = entries.findIndex((entry) => listClients(entry).some((each) => !isStub(entry, each)));
     const ruleEntry = RULE_ENTRY + formatRule(rule).join('/');
@@ -54,11 +54,22 @@ export function addWrappers(path: string, file: string, rule: GuardRule): string
     ]);
     // Yarn keeps packages in archives, which Node can't read by itself.
     const scripts = { ...Object.fromEntries(wrappers), [GUARD_FILE]: readFileSync(file, 'utf8') };
-    return entries.toSpliced(cliAt, 0, ruleEntry, installWrappers(file, scripts)).join(':');
+    // Only stubs may come first. Another entry may still yield a client, if it is relative or a script installs one there.
+    const afterStubs = entries.slice(0, cliAt).findLastIndex(hasStub) + 1;
+    return entries.toSpliced(afterStubs, 0, ruleEntry, installWrappers(file, scripts)).join(':');
   } catch (error) {
     warnOfMissingWrapper('keep redis-cli or a shell script away from your real Redis', error);
     return path;
   }
+}
+
+/** A sibling that isn't a link may find its files through `$0`, as pnpm's shims do, so it must run by its own path. */
+function installNodeWrapper(file: string, siblings: Links): string {
+  const scripts: Record<string, string> = { node: createGuardingNodeWrapper(file) };
+  const links = siblings.filter(([, path]) => lstatSync(path).isSymbolicLink());
+  for (const [name, path] of siblings.filter((each) => !links.includes(each)))
+    scripts[name] = `${oncePerProcess('wrapper shell', chooseShell).head}\nexec ${quoteForSh(path)} "$@"\n`;
+  return installWrappers(file, scripts, links);
 }
 
 function warnOfMissingWrapper(task: string, error: unknown): void {

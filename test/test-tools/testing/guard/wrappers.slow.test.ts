@@ -1,8 +1,8 @@
 /** Programs that start children under the guard, and must not notice its wrappers. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { findGuardFile } from '../../../../src/test-tools/testing/tidelock-file.ts';
 import '../../../support/race/built-guard.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
@@ -14,19 +14,15 @@ const sh = (command, PATH = process.env.PATH) =>
 const writeScript = (name, text) => fs.writeFileSync(name, '#!/bin/sh\\n' + text, { mode: 0o755 });`;
 
 /** Prints the result of some code, which runs in a guarded process and an empty directory. */
-function runGuarded(code: string): string {
+function runGuarded(code: string, { guard = findGuardFile(), TMPDIR = root } = {}): string {
   const tools = mkdtempSync(join(root, 'tools-'));
   symlinkSync(process.execPath, join(tools, 'node'));
   writeFileSync(join(tools, 'redis-cli'), '#!/bin/sh\necho real', { mode: 0o755 });
-  const { stdout, stderr } = spawnSync(
-    process.execPath,
-    ['-r', findGuardFile(), '-p', `${PRELUDE}\n${code}`],
-    {
-      cwd: mkdtempSync(join(root, 'bin-')),
-      env: { PATH: `${tools}:${dirname(process.execPath)}` },
-      encoding: 'utf8',
-    },
-  );
+  const { stdout, stderr } = spawnSync(process.execPath, ['-r', guard, '-p', `${PRELUDE}\n${code}`], {
+    cwd: mkdtempSync(join(root, 'bin-')),
+    env: { PATH: `${tools}:${dirname(process.execPath)}`, TMPDIR },
+    encoding: 'utf8',
+  });
   return (stdout + stderr).trim();
 }
 
@@ -88,6 +84,18 @@ it.skipIf(process.platform === 'win32').each([
     'blocked',
   ],
   [
+    "blocks a redis-cli that only appears on the PATH after the script's start",
+    `fs.mkdirSync('sub'); writeScript('sub/redis-cli', 'echo real');
+    sh('cd sub; redis-cli -h cache.test flushall || echo blocked', '.:' + process.env.PATH)`,
+    'blocked',
+  ],
+  [
+    "runs an npm that finds its files beside itself, as pnpm's does",
+    `fs.symlinkSync(process.execPath, 'node'); writeScript('npm', '"\${0%/*}/cli"'); writeScript('cli', 'echo npm');
+    sh('npm', bin)`,
+    'npm',
+  ],
+  [
     'has npm beside node',
     `writeScript('npm', 'echo npm'); sh('n=$(command -v node); "\${n%/*}/npm"', process.env.PATH.split(':')[0] + ':' + bin)`,
     'npm',
@@ -107,4 +115,31 @@ it.skipIf(process.platform === 'win32').each([
   ],
 ])('%s', (_, code, expected) => {
   expect(runGuarded(code)).toBe(expected);
+});
+
+describe.skipIf(process.platform === 'win32')('in a project', () => {
+  const guardOf = (project: string) => join(project, 'node_modules/tidelock/guard.cjs');
+  const createProject = () => {
+    const project = mkdtempSync(join(root, 'project-'));
+    cpSync(findGuardFile(), guardOf(project));
+    return project;
+  };
+
+  it('still blocks redis-cli after a script has cleared node_modules/.cache', () => {
+    const project = createProject();
+    const script = `/bin/rm -rf ${project}/node_modules/.cache; redis-cli -h cache.test flushall || echo blocked`;
+    expect(runGuarded(`sh(${JSON.stringify(script)})`, { guard: guardOf(project) })).toBe('blocked');
+  });
+
+  it('runs redis-cli without a temporary directory, even after the project has moved', () => {
+    const project = createProject();
+    const run = (directory: string) =>
+      runGuarded(`sh('redis-cli ping; redis-cli -h cache.test flushall || echo blocked')`, {
+        guard: guardOf(directory),
+        TMPDIR: guardOf(directory),
+      });
+    expect(run(project)).toBe('real\nblocked');
+    renameSync(project, `${project}-moved`);
+    expect(run(`${project}-moved`)).toBe('real\nblocked');
+  });
 });
