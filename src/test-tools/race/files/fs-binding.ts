@@ -31,17 +31,27 @@ export function findFsBinding(runtime: RaceRuntime): object {
 
 /**
  * Reports each job. `fs/promises` looks their classes up in the binding. The callback functions don't, and a job doesn't reveal its
- * path. But just before they start one, they check whether that path is a URL by reading its `href`, which a getter on strings sees.
+ * path. But just before they start one, they check whether that path is a URL by reading its `href`, which a getter sees.
  */
 export function watchFileJobs(binding: object, patches: Patches, report: (job: FileJob) => void): void {
   const jobByHandle = new WeakMap<object, FileJob>();
-  let checkedPath: string | undefined;
-  patches.define(mainGlobal.String.prototype, 'href', {
-    get(this: string) {
-      checkedPath = String(this);
-      realQueueMicrotask(() => (checkedPath = undefined));
-    },
-  });
+  let checkedPath: unknown;
+  for (const { prototype } of [mainGlobal.String, mainGlobal.URL]) {
+    const descriptor = Object.getOwnPropertyDescriptor(prototype, 'href');
+    patches.define(prototype, 'href', {
+      get(this: unknown) {
+        if (checkedPath === undefined) realQueueMicrotask(() => (checkedPath = undefined));
+        checkedPath = descriptor ? this : String(this);
+        return descriptor?.get?.call(this);
+      },
+    });
+  }
+  // A Buffer has no such getter, and must not inherit the path of an earlier call.
+  for (const name of Object.keys(binding).filter((each) => /^[a-z]/.test(each)))
+    patches.intercept(binding, name, (original, self, args) => {
+      checkedPath = undefined;
+      return original.apply(self, args);
+    });
   for (const [name, isWrite] of [
     ['ReadFileJob', false],
     ['WriteFileJob', true],

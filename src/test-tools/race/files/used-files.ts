@@ -58,7 +58,7 @@ const OPEN_FILES = 'writes to files that stay open';
 const UNKNOWN_FILE_GAP: Gap = {
   kind: 'other I/O',
   problem: "a caller writes a file through a saved `fs.writeFile`, and the explorer can't tell which one",
-  remedy: 'Pass its path as a string, or call `fs.writeFile` or `fs/promises`',
+  remedy: 'Pass its path as a string or a URL, or call `fs.writeFile` or `fs/promises`',
 };
 
 export class UsedFiles {
@@ -105,7 +105,7 @@ export class UsedFiles {
       });
     watchFileJobs(binding, patches, ({ isWrite, path, flags, data }) => {
       const use = isWrite ? classifyWrite(data, flags) : 'read';
-      if (isWrite && path === undefined && this.#user && !this.#isNested) runtime.setAside(UNKNOWN_FILE_GAP);
+      if (isWrite && !toPath(path) && this.#user && !this.#isNested) runtime.setAside(UNKNOWN_FILE_GAP);
       this.#use(
         [path],
         () => [use],

@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import { appendFile, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { devNull } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Redis } from 'ioredis';
 import { pino } from 'pino';
@@ -165,6 +166,23 @@ describe.each<readonly [string, SavedFs]>([
     expect((await explore(options)).summary).toBe('all orders');
   });
 });
+
+it.each([
+  ['a URL', pathToFileURL, /one caller writes \S+tally and another/],
+  ['a Buffer', (file: string) => Buffer.from(file), /can't tell which one|one caller writes \S+tally/],
+])(
+  "doesn't confuse %s that a saved function gets with the path of an earlier call",
+  async (_, convert, gap) => {
+    const [read, write] = [promisify(fs.readFile), promisify(fs.writeFile)];
+    const file = convert(join(root, 'tally'));
+    const options = twice(async (redis) => {
+      const old = Number(await read(file, 'utf8'));
+      fs.existsSync(join(root, `missing-${await redis.incr('n')}`));
+      await write(file, `${old + 1}`);
+    });
+    expect(await noVerdictOf({ ...options, setup: () => fs.writeFileSync(file, '0') })).toMatch(gap);
+  },
+);
 
 it("has no verdict if it can't tell which file a saved function writes", async () => {
   const write = promisify(fs.writeFile);
