@@ -13,6 +13,7 @@ import {
   type Section,
   WRONG_SECTIONS,
 } from '../lost-lock/sections.ts';
+import { PUBLISHED_RACES } from '../published-race.ts';
 
 /** Runs a search in which the real clock jumps before each move. */
 async function judge(createOptions: () => ExploreOptions, jumpMs: number) {
@@ -59,6 +60,21 @@ it.each([
   expect(usual.verdict).toMatch(verdict);
   expect(await judge(losingLock(section), 60_000)).toEqual(usual);
 });
+
+it.each(sampleCases(Object.entries(PUBLISHED_RACES), 2))(
+  'judges the known race "%s" and its fix alike if a real minute passes between steps',
+  async (_, { racy, corrected, holds, needsInvariant: __, ...others }) => {
+    for (const [clients, verdict] of [
+      [racy, /^RaceFound/],
+      [corrected, /^all orders/],
+    ] as const) {
+      const createOptions = () => ({ ...others, clients, finally: holds });
+      const usual = await judge(createOptions, 0);
+      expect(usual.verdict).toMatch(verdict);
+      expect(await judge(createOptions, 60_000)).toEqual(usual);
+    }
+  },
+);
 
 it('shows an `always` assertion the virtual time that a lock has left', async () => {
   const createOptions = (): ExploreOptions => {
