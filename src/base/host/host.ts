@@ -26,6 +26,8 @@ export interface Host {
   captureContext(realWorld?: object): AsyncContext;
   /** Receives the name of each typed script that is called, for reports. */
   nameScript?(sha1: string, name: string): void;
+  /** Hears that a `MemoryFence` was entered, for reports. Other fences show in their requests. */
+  onMemoryFence?(): void;
   /** Returns an object that stands for the running process. */
   identifyProcess(): object;
   /** Returns the reasons why a server without a record may wait less than a grace period (lua/locks/check/client.lua). */

@@ -1,4 +1,5 @@
 /** An in-memory fence. */
+import { resolveHost } from '../wiring/host.ts';
 import { assertFenced, assertNoPermit, type Fenced, StaleToken } from './fence.ts';
 
 /**
@@ -18,6 +19,7 @@ import { assertFenced, assertNoPermit, type Fenced, StaleToken } from './fence.t
  */
 export class MemoryFence {
   readonly #highestTokens = new Map<string, number>();
+  readonly #host = resolveHost();
 
   /**
    * Presents the lock's fencing token, which shuts out all earlier holders. Call it before your first read. It applies
@@ -28,6 +30,7 @@ export class MemoryFence {
   enter(fenced: Fenced): void {
     assertFenced(fenced);
     assertNoPermit(fenced);
+    this.#host.onMemoryFence?.();
     const { resources, token } = fenced;
     for (const resource of resources) {
       const highest = this.#highestTokens.get(resource);

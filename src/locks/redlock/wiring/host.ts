@@ -18,6 +18,7 @@ export function resolveHost(world: World & { readonly [HOST_KEY]?: Partial<Host>
     setWatchdog: (callback, delayMs) => current().setWatchdog(callback, delayMs),
     runCheck: (check) => current().runCheck(check),
     captureContext: () => current().captureContext(RealWorld.prototype),
+    onMemoryFence: () => current().onMemoryFence?.(),
     identifyProcess: () => current().identifyProcess(),
     listNewServerFlags: (address) => current().listNewServerFlags(address),
   };
