@@ -35,7 +35,10 @@ const MAX_UNSEEN_OUTAGE_MS = 60_000;
 interface Period {
   /** When it began to hold up this quorum's calls. */
   sinceMs: number;
-  /** For how long it had held up other processes by then, as far as the length of a grace period shows. */
+  /**
+   * For how long it had held up other processes by then, as far as the length of a grace period shows. It is negative if a
+   * part of the pause has already left its backlog.
+   */
   earlierMs: number;
   readonly firstSeenAtMs: number;
   /** The end of the grace period, or else when a call was last held up. */
@@ -43,7 +46,7 @@ interface Period {
   /** The end of the grace period, if calls with the default `waitMs` wait it out. */
   waitedOutAtMs: number;
   /** The backlog that an earlier pause had left when this one began. */
-  readonly carriedMs: number;
+  carriedMs: number;
   /** The resources of the first call that was held up. */
   readonly resources: readonly string[];
   /** The restart records of all such calls. A cluster has one for each hash slot. */
@@ -219,10 +222,14 @@ export class Pause implements Waker {
   #skipIdleTime(nowMs: number, isInGrace: boolean): void {
     const period = this.#current;
     if (period === undefined || nowMs <= period.untilMs + MAX_REPORT_GAP_MS) return;
-    if (period.announced?.isGrace && isInGrace) {
-      this.#startBacklog(period, nowMs);
-      this.#end(period, period.untilMs, undefined);
-    } else period.sinceMs += nowMs - period.untilMs;
+    this.#startBacklog(period, nowMs);
+    if (period.announced?.isGrace && isInGrace) this.#end(period, period.untilMs, undefined);
+    else {
+      // The backlog of the time so far has been draining meanwhile, and must not start again.
+      period.carriedMs = this.findBacklogMs(nowMs);
+      period.earlierMs = period.sinceMs - period.untilMs;
+      period.sinceMs += nowMs - period.untilMs;
+    }
   }
 
   #announce(period: Period, verdicts: readonly Verdict[], leftMs: number): void {

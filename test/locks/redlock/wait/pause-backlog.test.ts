@@ -117,6 +117,16 @@ it.each([
   },
 );
 
+it("a process that was idle since a pause doesn't blame it for contention", async () => {
+  const { clock, engine, call } = createService(2);
+  await clock.advanceUntil(Promise.all([call(1), call(1)]));
+  await engine.failover();
+  await clock.advanceUntil(Promise.all([call(1, { waitMs: 500 }), call(1, { waitMs: 500 })]));
+  await clock.advanceAsync(6 * PAUSE_MS);
+  const calls = await clock.advanceUntil(Promise.all([call(2_000), call(2_000, { waitMs: 500 })]));
+  expect(listErrors(calls)).toMatchObject([{ isContention: true }]);
+});
+
 it("an outage during a backlog doesn't cut short the calls that are waiting in it", async () => {
   const { clock, engine, call } = createService(1);
   await clock.advanceUntil(call(1));
