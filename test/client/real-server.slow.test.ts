@@ -102,14 +102,16 @@ describe.skipIf(!oracleAvailable)('over redis-server (needs redis-server)', () =
     });
   });
 
-  it('acquiring a lock on a read-only replica rejects with "down: READONLY"', async () => {
+  it('acquiring a lock on a read-only replica rejects with READONLY', async () => {
     const admin = await RawConnection.connect(plain.port);
     const client = new Redis(plain.port);
     const locks = new Redlock([client], { restart: 'nothing', instanceTimeoutMs: 5_000 });
     try {
       await admin.call('FLUSHALL');
       await admin.call('REPLICAOF', '127.0.0.1', '1');
-      await expect(locks.acquire('a', { waitMs: 0 })).rejects.toThrow(/down: READONLY/);
+      await expect(locks.acquire('a', { waitMs: 0 })).rejects.toThrow(
+        /down: .*READONLY locks need the master/,
+      );
     } finally {
       await admin.call('REPLICAOF', 'NO', 'ONE');
       await locks.close();

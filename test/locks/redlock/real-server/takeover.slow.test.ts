@@ -101,11 +101,17 @@ describe.skipIf(!oracleAvailable).each(Object.entries(CLIENTS))('with %s (needs 
     onTestFinished(() => proxy.close());
     const [locks, rival] = [await openLocks(proxy.port), await openLocks()];
     let waiting: Promise<Lock> | undefined;
-    await locks.using('b', async () => {
+    const untilQueued = () => until('a waiter', async () => (await server.keys('lock:wait:{b}')).length > 0);
+    // Only a lock that had to wait is released by the script that hands it over with a fencing token.
+    const first = await rival.acquire('b');
+    const call = locks.using('b', async () => {
       waiting = rival.acquire('b');
-      await until('a waiter', async () => (await server.keys('lock:wait:{b}')).length > 0);
+      await untilQueued();
       proxy.dropReplyContaining('released 1');
     });
+    await untilQueued();
+    await first.release();
+    await call;
     const handed = await waiting;
     onTestFinished(() => handed?.release().then(ignore));
     await until('the second release', async () => (await server.keys('lock:gone:{b}*')).length > 0);
