@@ -15,7 +15,7 @@ const WILDCARD_HOSTS = ['0.0.0.0', '::', '[::]'];
 
 /** Leaves out the query, and the parts of the path that may be IDs. */
 export function generalizePath(path: string): string {
-  return path.replace(/\?.*/s, '').replace(/[^/]*\d[^/]*/g, '*');
+  return path.replace(/\?.*/s, '').replace(/[^/]+/g, (segment) => (/\d/.test(segment) ? '*' : segment));
 }
 
 /** Names the handler of a request, alike on the client and on the server. A server that doesn't speak HTTP/1 has only one. */

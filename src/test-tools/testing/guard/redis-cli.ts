@@ -42,7 +42,7 @@ function saveOptions(args: readonly string[], address: string, file: string): vo
   const port = Number(/:(\d+)$/.exec(address)?.[1]);
   const [pid] = port < FIRST_EPHEMERAL_PORT ? listPortHolders(port) : [rule.rootPid];
   if (pid === undefined) return;
-  const lines = tryOrUndefined(() => readFileSync(file, 'utf8').match(/.+\n/g)) ?? [];
+  const lines = tryOrUndefined(() => readFileSync(file, 'utf8').match(/^.+\n/gm)) ?? [];
   const line = `${pid} ${[formatRule(rule).join(' '), ...words, '\n'].join(WORD_END)}`;
   // Overwriting the file could splice the lines of two processes.
   writeFileSync(`${file}.${process.pid}`, [line, ...lines].slice(0, MAX_SAVED_CALLS).join(''));
