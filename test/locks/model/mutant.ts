@@ -227,7 +227,7 @@ export const AUDITED_MUTANTS: readonly AuditedMutant[] = [
   },
   {
     name: 'a backup that outlives its release',
-    subject: { scripts: editScripts(["redis.call('HDEL', KEYS[1], unpack(backup_fields))", '']) },
+    subject: { scripts: editScripts(["redis.call('HDEL', KEYS[1], 'held:' .. lock)", '']) },
     scenario: scenarioOf('eviction, one server', 'small', { setup: [HELD] }),
     breaks: 'no lock is left behind',
   },
