@@ -30,7 +30,7 @@ it.each([
   ],
   [
     'a script that forgets to raise `high`',
-    { scripts: editScripts(["'high', shown_high, unpack(unsaved)", 'unpack(unsaved)', 'acquire']) },
+    { scripts: editScripts(["'high', shown, 'held:'", "'held:'", 'acquire']) },
     'acquire.lua stores a token that its counter has not reached',
   ],
   [
