@@ -83,7 +83,7 @@ export default defineConfig(({ mode }) => {
         ...(mode === 'slow' || mode === 'coverage' ? [] : [`**/${SLOW}`]),
       ],
       env: { TEST_SUITE: mode === 'test' ? 'quick' : mode, ...(isComparing && { COMPARE_WITH: mode }) },
-      setupFiles: ['test/support/setup.ts', ...(name === 'race' ? ['test/support/race/built-guard.ts'] : [])],
+      setupFiles: ['test/support/setup.ts', 'test/support/built-guard.ts'],
       // These limits only end a test that hangs. None may decide a test on a slow machine.
       testTimeout: IS_SOAK ? 1_800_000 : 300_000,
       hookTimeout: 300_000,

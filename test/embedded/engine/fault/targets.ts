@@ -12,7 +12,6 @@ import { Redis as RedirectedRedis, servers } from '../../../../src/ioredis.ts';
 import { createClient as createRedirectedClient } from '../../../../src/redis.ts';
 import type { LockClient } from '../../../../src/redlock.ts';
 import { defineScript, type ScriptClient } from '../../../../src/scripts.ts';
-import '../../../support/race/built-guard.ts';
 import { freePort } from '../../../support/redis/guarded-server.ts';
 import { oracleAvailable, WRITE_AOF_BEFORE_REPLY } from '../../../support/redis/oracle.ts';
 import { RedisProcess } from '../../../support/redis/redis-process.ts';

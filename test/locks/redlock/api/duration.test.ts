@@ -61,7 +61,7 @@ const CALLS: Readonly<Record<string, Call>> = {
 
 class Seconds {
   readonly #count = 60;
-  get count() {
+  get amount() {
     return this.#count;
   }
 }

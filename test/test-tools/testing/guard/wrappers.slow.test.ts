@@ -4,7 +4,6 @@ import { cpSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { findGuardFile } from '../../../../src/test-tools/testing/tidelock-file.ts';
-import '../../../support/race/built-guard.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const root = createTemporaryDirectory();

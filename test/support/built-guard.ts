@@ -1,9 +1,9 @@
-/** `explore` passes the built guard to the Node processes that callers start. Tests run from source, so each worker builds it. */
+/** `explore` and the module mocks pass the built guard to child processes. Tests run from source, so each worker builds it. */
 import { mkdirSync, renameSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeGuard } from '../../../build/guard.ts';
-import { oncePerProcess } from '../../../src/test-tools/intercept/base/realm.ts';
-import { ROOT } from '../project-files.ts';
+import { writeGuard } from '../../build/guard.ts';
+import { oncePerProcess } from '../../src/test-tools/intercept/base/realm.ts';
+import { ROOT } from './project-files.ts';
 
 const DIRECTORY = join(ROOT, 'node_modules/.cache/tidelock-guard');
 const file = oncePerProcess('guard file', () => join(DIRECTORY, 'guard.cjs'));
