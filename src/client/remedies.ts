@@ -1,4 +1,4 @@
-/** What each client's user can do if it is stuck on a former master. test/client/failover/remedies.slow.test.ts tries them all. */
+/** Lists the fixes for each client that is stuck on a former master. test/client/failover/remedies.slow.test.ts tries them all. */
 
 export interface Remedies {
   /** For a connection to a replica. */

@@ -61,7 +61,7 @@ export class UnlistedRequests {
   readonly #lastRequestBySocket = new Map<Socket, Request>();
   /** The routes whose handlers have issued a step. */
   readonly #routesWithSteps = new Set<string>();
-  /** Those routes as they were when each peer was first used. Which requests are steps must not change during a search. */
+  /** A copy of the routes from each peer's first use, because the set of requests that are steps must not change during a search. */
   readonly #unheldRoutesByPeer = new Map<string, ReadonlySet<string>>();
   /** The actors that have issued a step outside a server's handler. */
   readonly #actorsWithOwnSteps = new WeakSet<Actor>();
