@@ -10,8 +10,8 @@ import { RUN_FROM_SOURCE_FLAGS } from './test/support/source/option.ts';
 const PACKAGE = 'test/package/**';
 /** `npm run test:slow` runs these, so that `npm test` stays quick. */
 const SLOW = '*.slow.test.ts';
-/** Building the documentation site takes a minute, so only `SOAK=1` tests it. */
-const SITE = 'test/docs/site.slow.test.ts';
+/** The slow suite only includes these with `SOAK=1`, so that CI stays within its time. */
+const SOAK = '*.soak.test.ts';
 const ONLY_REDIS_7 = 'test/embedded/differential/memory/client.test.ts';
 const BUILD_FIRST = 'test/support/cli/build-first.mjs';
 
@@ -49,7 +49,7 @@ function listSlowTests(directory: string): readonly string[] {
     .filter((name) => name.endsWith('.test.ts'))
     .map((name) => `${directory}/${name.replaceAll('\\', '/')}`)
     .filter((path) => readFileSync(new URL(path, import.meta.url), 'utf8').includes('/quick-sample.ts'));
-  return [`${directory}/**/${SLOW}`, ...sampled];
+  return [`${directory}/**/${SLOW}`, `${directory}/**/${SOAK}`, ...sampled];
 }
 
 /** Runs the lab's tests last in their workers. The lab turns on Node's promise hooks for good, which slows down others. */
@@ -78,7 +78,7 @@ export default defineConfig(({ mode }) => {
         ...configDefaults.exclude,
         PACKAGE,
         ...(isComparing ? [ONLY_REDIS_7] : []),
-        ...(IS_SOAK ? [] : [SITE]),
+        ...(IS_SOAK && mode === 'slow' ? [] : [`**/${SOAK}`]),
         ...without.map((directory) => `${directory}/**`),
         ...(mode === 'slow' || mode === 'coverage' ? [] : [`**/${SLOW}`]),
       ],

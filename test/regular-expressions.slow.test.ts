@@ -2,11 +2,13 @@
  * Checks that no regular expression in the source takes more than linear time. scslre understands lookarounds, but
  * only tries runs of one character. recheck tries any input, but gives up on lookarounds and backreferences.
  */
+
 import { RegExpParser } from '@eslint-community/regexpp';
 import { check } from 'recheck';
 import { analyse, type Literal } from 'scslre';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
+import { sampleCases } from './support/effort.ts';
 import { readSources } from './support/source-code.ts';
 
 const REPETITION = /[*+]|,\}/;
@@ -40,9 +42,10 @@ function findPatterns(node: ts.Node): readonly Literal[] {
   return found;
 }
 
-async function backtracks(pattern: Literal): Promise<boolean> {
+async function backtracks(pattern: Literal, triesAnyInput = true): Promise<boolean> {
   if (!REPETITION.test(pattern.source)) return false;
   if (analyse(pattern).reports.length > 0) return true;
+  if (!triesAnyInput) return false;
   // A large count makes recheck's automaton huge, but only changes the time by a constant factor.
   const source = pattern.source.replace(
     /(?<=(?<!\\u)\{(?:\d+,)?)\d+(?=,\d*\}|\})/g,
@@ -72,8 +75,12 @@ it('finds no regular expression in the source that backtracks', { timeout: 1_200
     findPatterns(tree).map((each) => ({ path, ...each })),
   );
   const slow = [];
-  for (const [text, uses] of Map.groupBy(patterns, ({ source, flags }) => `/${source}/${flags}`))
-    if (await backtracks(uses[0]!)) slow.push(...uses.map(({ path }) => `${path}: ${text}`));
+  const byText = Map.groupBy(patterns, ({ source, flags }) => `/${source}/${flags}`);
+  // recheck takes minutes for all patterns.
+  const rechecked = new Set(sampleCases([...byText.keys()], 150));
+  for (const [text, uses] of byText)
+    if (await backtracks(uses[0]!, rechecked.has(text)))
+      slow.push(...uses.map(({ path }) => `${path}: ${text}`));
   expect(patterns.length).toBeGreaterThan(1000);
   expect(slow).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify, stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { sampleCases } from '../support/effort.ts';
+import { IS_SOAK, sampleCases } from '../support/effort.ts';
 import { APP } from './run.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
@@ -127,17 +127,18 @@ describe('the examples', () => {
     await exited;
   });
 
-  it('23-fault-property.ts also works with the fast-check that a new project installs', async () => {
-    const [name, copy] = ['23-fault-property.ts', join(APP, 'fault-property.mts')];
-    copyFileSync(join(ROOT, 'examples', name), copy);
-    const { stdout } = await run(process.execPath, ['--import', import.meta.resolve('tsx'), copy], {
-      cwd: APP,
+  if (IS_SOAK)
+    it('23-fault-property.ts also works with the fast-check that a new project installs', async () => {
+      const [name, copy] = ['23-fault-property.ts', join(APP, 'fault-property.mts')];
+      copyFileSync(join(ROOT, 'examples', name), copy);
+      const { stdout } = await run(process.execPath, ['--import', import.meta.resolve('tsx'), copy], {
+        cwd: APP,
+      });
+      // Each version draws other runs from the same seed.
+      expect(stdout).toMatch(
+        /^without a fence: \d+ deposits, but .*\n( {2}.*\n)+with a fence: no update is lost/,
+      );
     });
-    // Each version draws other runs from the same seed.
-    expect(stdout).toMatch(
-      /^without a fence: \d+ deposits, but .*\n( {2}.*\n)+with a fence: no update is lost/,
-    );
-  });
 
   it.each(sampleCases(Object.entries(EXPECTED), 3))(
     '%s prints its expected output',

@@ -1,4 +1,5 @@
 /** Runs the command that the first wait prints, `tidelock resume-locks --new-server`, on real servers. */
+
 import { execFile } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import DropIn from '../../../src/node-redlock.ts';
 import { type LockClient, Redlock } from '../../../src/redlock.ts';
 import { LAST_RELEASE } from '../../locks/redlock/released/index.ts';
 import { buildCommandLine } from '../../support/cli/command-line.ts';
+import { quickOrFull } from '../../support/effort.ts';
 import { requireFirstWait } from '../../support/first-wait.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';
@@ -280,7 +282,7 @@ describe.skipIf(!oracleAvailable)('a new server with a maxTtlMs of an hour (need
 describe.skipIf(!clusterAvailable)('a new cluster (needs redis-server and redis-cli)', () => {
   const NAMES = Array.from({ length: 30 }, (_, n) => `order:${n}`);
 
-  it.each(['before', 'after'])(
+  it.each(quickOrFull(['after'], ['before', 'after']))(
     'the command ends the wait of every hash slot, if it runs %s the first client',
     { timeout: 180_000 },
     async (when) => {

@@ -1,4 +1,5 @@
 /** Tests that a recorded call replays as it ran: in the terminal's and the editor's debugger, and from a playground link. */
+
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
@@ -24,6 +25,7 @@ import {
 import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { dumpKey } from '../../../src/script-tools/recorder/call-recorder.ts';
 import { quickOrFull } from '../../support/effort.ts';
+import { quickRuns } from '../../support/quick-sample.ts';
 
 const DATABASES = [0, 3, 19];
 const COMMANDS = [
@@ -156,6 +158,6 @@ it('replays a call with its reply and changes, whatever its read-only flag, data
       expect(shown.map(({ db, name }) => `${db} ${name}`).sort()).toEqual(changed.sort());
       expect(readKeys(workbench.forkForConsole().engine)).toEqual(after);
     }),
-    { numRuns: quickOrFull(40, 1000) },
+    { numRuns: quickOrFull(quickRuns(40), 1000) },
   );
 });

@@ -9,10 +9,18 @@ import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 import { MemoryFence, pgFence, Redlock } from '../../../src/redlock.ts';
-import { IS_SOAK } from '../../support/effort.ts';
+import { IS_SOAK, quickOrFull } from '../../support/effort.ts';
 import { isInstalled, loadDriver, startMongoReplicaSet } from '../../support/race/other-databases.ts';
 import { hasPostgres, startPostgres } from '../../support/race/postgres.ts';
-import { exploreRecipe, FAULTS, isLockError, type Outcome, type Recipe, readSample } from './faults.ts';
+import {
+  exploreRecipe,
+  FAULTS,
+  type Fault,
+  isLockError,
+  type Outcome,
+  type Recipe,
+  readSample,
+} from './faults.ts';
 
 const page = (name: string, start: string, end: string) => readSample(`docs/recipes/${name}.md`, start, end);
 const example = (name: string, start: string, end: string) => readSample(`examples/${name}.ts`, start, end);
@@ -320,7 +328,11 @@ if (IS_SOAK)
   });
 
 function testRecipe(recipe: Recipe): void {
-  it.each(recipe.faults ?? FAULTS)('keeps its promise after a %s', (fault) => exploreRecipe(recipe, fault));
+  // CI tries the fault that exposes the mistake, and the soak tries all.
+  it.each(quickOrFull<readonly Fault[]>([recipe.mistake[2]], recipe.faults ?? FAULTS))(
+    'keeps its promise after a %s',
+    (fault) => exploreRecipe(recipe, fault),
+  );
 
   it('breaks its promise with a planted mistake', async () => {
     const [right, wrong, fault] = recipe.mistake;

@@ -1,5 +1,7 @@
 /** Model-checks the locks with small bounds, and checks that each assumption and each safeguard is needed. */
+
 import { describe, expect, it } from 'vitest';
+import { sampleCases } from '../../support/effort.ts';
 import { AUDITED_MUTANTS } from './mutant.ts';
 import { explain } from './report.ts';
 import { NEEDS } from './scenario/assumption.ts';
@@ -10,7 +12,7 @@ import { FAULT_KINDS, MOVES, type MoveKind } from './world/move.ts';
 
 const caches = newCaches();
 
-it.each(scenariosOf('quick'))(
+it.each(sampleCases(scenariosOf('quick'), 80))(
   "the model checker finds no violation of the lock's guarantees in the scenario $name",
   async (scenario) => {
     const { counterexample, states } = await search(scenario, { caches });

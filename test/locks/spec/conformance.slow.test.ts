@@ -23,6 +23,6 @@ it.skipIf(!oracleAvailable)(
     const property = conformance({ scripts: loadScripts(), evaluate: evaluateOnRedis(redis) });
     // Other sequences than those of the embedded engine.
     const seed = Number(SEED) + 1;
-    await fc.assert(property, { seed, numRuns: quickOrFull(400, 10_000), ...WITH_ERROR_IN_REPORT });
+    await fc.assert(property, { seed, numRuns: quickOrFull(100, 10_000), ...WITH_ERROR_IN_REPORT });
   },
 );

@@ -1,10 +1,12 @@
 /** Compares the Data panel with the real difference that a script makes, as a second engine reports it. */
+
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { Key } from '../../../src/script-tools/playground/protocol.ts';
 import { compareLists } from '../../../src/script-tools/playground/worker/list-difference.ts';
 import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
+import { quickRuns } from '../../support/quick-sample.ts';
 
 const toLua = (command: string): string => `redis.call('${command.split(' ').join("', '")}')`;
 const fill = (size: number, command: string): string =>
@@ -116,7 +118,7 @@ describe("the playground's Data panel", () => {
           if (type !== 'list') expect(subtract(removed, subtract(before, now))).toEqual([]);
         },
       );
-      await fc.assert(property, { numRuns: 15 });
+      await fc.assert(property, { numRuns: quickRuns(15) });
     },
   );
 

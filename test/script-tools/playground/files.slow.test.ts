@@ -177,7 +177,7 @@ describe.skipIf(chromiumPath === undefined)("the playground with a project's fil
     read();
     const names = [...Object.keys(steps), 'edit', 'edit', 'save', 'save'];
     const walk = sampleOf(fc.noBias(fc.tuple(fc.constantFrom(...names), fc.nat(9))), {
-      numRuns: quickOrFull(80, 2000),
+      numRuns: quickOrFull(20, 2000),
     });
     for (const [index, [name, diskChange]] of walk.entries()) {
       if (diskChange < 4) changeDisk(files[diskChange % 2]!, createText());

@@ -1,4 +1,5 @@
 /** The lab gives a lock the same verdict in every data type. The lock in a string is the control. */
+
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import {
@@ -16,6 +17,7 @@ import {
   search,
 } from '../../../src/lab.ts';
 import { buildRunFacts } from '../../../src/test-tools/lab/check/facts/run-facts.ts';
+import { sampleCases } from '../../support/effort.ts';
 import {
   type LockDesign,
   lockIn,
@@ -70,8 +72,8 @@ describe.each<[string, LockDesign, readonly string[]]>([
   ['sets no TTL', { bug: 'sets no TTL' }, ['orphans']],
   ['never reloads its script', { bug: 'never reloads its script' }, ['progress']],
   ['hides that its script is gone', { bug: 'never reloads its script, and hides the error' }, ['progress']],
-])('a lock that %s', (_, design, expected) => {
-  it.each(TYPES)(`fails ${expected.join(', ') || 'nothing'} in a %s`, async (type) => {
+])('a lock that %s', (name, design, expected) => {
+  it.each(sampleCases(TYPES, 1, name))(`fails ${expected.join(', ') || 'nothing'} in a %s`, async (type) => {
     expect(await listFailures(lockIn(type, design))).toEqual(expected);
   });
 });

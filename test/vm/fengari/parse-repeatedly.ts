@@ -9,7 +9,7 @@ const sources = readPrograms('vm').flatMap(({ name, source }) =>
   /^(limit|regression)\//.test(name) ? [] : source,
 );
 
-// The seeds in optimised-parser.slow.test.ts only trigger the miscompilation with this generator.
+// The seeds in optimised-parser.soak.test.ts only trigger the miscompilation with this generator.
 let state = Number(process.argv[2]) * 7919 + 1;
 function random(): number {
   state = (state * 48_271) % 2_147_483_647;

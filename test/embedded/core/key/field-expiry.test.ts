@@ -1,10 +1,12 @@
 /** Tests of hash field expiry, written from the public documentation of Redis 7.4 and 8. */
+
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { HashValue } from '../../../../src/embedded/keyspace/value/hash.ts';
 import { loadInto } from '../../../../src/embedded/persistence/load/load.ts';
 import { writeRdbSync } from '../../../../src/embedded/persistence/snapshot/dataset-writer.ts';
 import { Engine } from '../../../../src/index.ts';
+import { quickRuns } from '../../../support/quick-sample.ts';
 import { createTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const START_MS = 1_800_000_000_000;
@@ -256,7 +258,7 @@ describe('the index of hashes with field TTLs', () => {
         }
       }
     });
-    await fc.assert(property, { seed: 1, numRuns: 150 });
+    await fc.assert(property, { seed: 1, numRuns: quickRuns(150) });
     expect([...seen].sort()).toEqual([0, 1, 2, 3]);
   });
 });

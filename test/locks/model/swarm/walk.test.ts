@@ -1,6 +1,7 @@
 /** A few seconds of random walks through the model of the locks. */
+
 import { beforeEach, it } from 'vitest';
-import { quickOrSlow } from '../../../support/quick-sample.ts';
+import { quickOrFull } from '../../../support/effort.ts';
 import { SEED } from '../../../support/seed.ts';
 import { allowWarning } from '../../../support/warnings.ts';
 import { expectWalksToPass } from './check.ts';
@@ -9,4 +10,4 @@ import { expectWalksToPass } from './check.ts';
 beforeEach(() => allowWarning('TIDELOCK_OTHER_SETUP'));
 
 it(`random walks through the model break no invariant and no guarantee (seed ${SEED})`, () =>
-  expectWalksToPass(Number(SEED), quickOrSlow(5, 40)));
+  expectWalksToPass(Number(SEED), quickOrFull(3, 40)));

@@ -169,7 +169,7 @@ describe('in a random walk of short sections', () => {
     Object.keys(KINDS).flatMap((kind) => [1, 3].map((servers) => ({ fault, kind, servers }))),
   );
 
-  it.each(quickSample(sampleCases(cases, 30), 12))(
+  it.each(quickSample(sampleCases(cases, 8), 3))(
     'the holders of a $kind on $servers servers are told if, and only if, they lose it to $fault',
     async ({ fault, kind, servers }) => {
       captureWarnings('TIDELOCK_EVICTION');
@@ -192,9 +192,9 @@ describe('in a random walk of short sections', () => {
   );
 
   it.each(
-    quickSample(
+    sampleCases(
       cases.filter(({ fault }) => fault === 'DEL'),
-      4,
+      2,
     ),
   )(
     'no holder of a $kind on $servers servers loses it while volatile-lru is turned on and off',

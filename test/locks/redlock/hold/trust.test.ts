@@ -1,8 +1,10 @@
 /** Locks whose TTL exceeds the grace period, with default options. */
+
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../../../../src/client/instance.ts';
 import { type Lock, LockLost } from '../../../../src/redlock.ts';
+import { quickRuns } from '../../../support/quick-sample.ts';
 import { dropInFixture } from '../../../support/redlock/drop-in.ts';
 import { advanceTime, advanceUntilSettled, serviceFixture } from '../../../support/redlock/quorum.ts';
 
@@ -109,7 +111,7 @@ it('a resting lock is never trusted once a rival has it, whatever the outages an
         }
       }
     }),
-    { numRuns: 25 },
+    { numRuns: quickRuns(25) },
   );
 });
 

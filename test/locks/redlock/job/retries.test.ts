@@ -2,7 +2,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { Instance } from '../../../../src/client/instance.ts';
 import type { Lock, Redlock, RedlockOptions, RunOnceOptions } from '../../../../src/redlock.ts';
-import { quickOrSlow } from '../../../support/quick-sample.ts';
+import { splitCases } from '../../../support/quick-sample.ts';
 import {
   advanceTime,
   advanceUntilSettled,
@@ -68,7 +68,7 @@ function jobFixture(count: number) {
   return { ...fixture, warnings, startsMs, plan, call, settle, cutPod, die, runUnrecorded, readDueTimes };
 }
 
-describe.each(quickOrSlow([1], [1, 3]))('on %i servers', (count) => {
+describe.each(splitCases([1], [3]))('on %i servers', (count) => {
   it('a run that throws is repeated after 10 s and then 20 s, and no call rejects once it has succeeded', async () => {
     const { pod, plan, call, settle, startsMs, warnings } = jobFixture(count);
     const job = plan(fail, fail);

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { CloseOptions, Lock, LockOptions, Redlock } from '../../../../src/redlock.ts';
-import { quickOrSlow } from '../../../support/quick-sample.ts';
+import { splitCases } from '../../../support/quick-sample.ts';
 import { advanceTime, advanceUntilSettled, serviceFixture } from '../../../support/redlock/quorum.ts';
 import { captureWarnings } from '../../../support/warnings.ts';
 
@@ -10,7 +10,7 @@ const DRAIN = { drainMs: 20_000, timeoutMs: 5_000 };
 const REFUSAL = { name: 'LockUnavailable', isContention: false, isClosing: true, resources: ['job'] };
 const errorOf = (call: Promise<unknown>) => call.catch((error: unknown) => error);
 
-describe.each(quickOrSlow([1], [1, 3]))('a drain on %i servers', (count) => {
+describe.each(splitCases([1], [3]))('a drain on %i servers', (count) => {
   describe.each<LockOptions>([{}, { fair: true }, { shared: true }, { permits: 1 }, { reentrant: true }])(
     'with %o',
     (options) => {
@@ -212,7 +212,7 @@ it('a drain that hurries a plain close() leaves a lock that is in use to expire'
   expect(warnings).toEqual([expect.stringContaining('to expire')]);
 });
 
-describe.each(quickOrSlow([1], [1, 3]))('after a drain on %i servers has timed out', (count) => {
+describe.each(splitCases([1], [3]))('after a drain on %i servers has timed out', (count) => {
   const options = { ttlMs: 3_600_000, reentrant: true };
   type Work = () => Promise<unknown>;
   type Job = (locks: Redlock, work: Work, otherLocks: Redlock) => Promise<unknown>;

@@ -10,6 +10,7 @@ import {
   Redlock,
   type RedlockOptions,
 } from '../../../../src/redlock.ts';
+import { quickRuns } from '../../../support/quick-sample.ts';
 import { type Node, quorumFixture } from '../../../support/redlock/quorum.ts';
 import { allowWarning, captureWarnings } from '../../../support/warnings.ts';
 import { runParameters } from '../../deployment.ts';
@@ -288,7 +289,7 @@ describe("a quorum that needn't overlap an earlier one", () => {
           expect(later.toSorted()).toEqual(['granted', 'refused']);
         },
       ),
-      runParameters(20),
+      runParameters(quickRuns(20)),
     ));
 });
 
@@ -396,7 +397,7 @@ describe('a service is never refused for a fault of its servers', () => {
           await use(clients, 1);
         },
       ),
-      runParameters(20),
+      runParameters(quickRuns(20)),
     ));
 
   it('in a move that is announced, even if the pause is ended early', async () => {

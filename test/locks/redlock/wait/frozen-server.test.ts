@@ -1,12 +1,12 @@
 /** A call waits for silent servers only once, however many requests its kind of lock needs. */
 import { describe, expect, it } from 'vitest';
 import type { LockOptions } from '../../../../src/redlock.ts';
-import { quickOrSlow } from '../../../support/quick-sample.ts';
+import { splitCases } from '../../../support/quick-sample.ts';
 import { advanceUntilSettled, type LinkBehaviour, serviceFixture } from '../../../support/redlock/quorum.ts';
 
 const STEP_MS = 50;
 
-describe.each(quickOrSlow([1], [1, 3]))('on %i servers', (count) => {
+describe.each(splitCases([1], [3]))('on %i servers', (count) => {
   describe.each<LockOptions>([{}, { fair: true }, { shared: true }, { permits: 5 }])(
     'a call with %o',
     (options) => {

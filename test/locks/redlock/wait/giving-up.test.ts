@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseLockKey } from '../../../../src/locks/redlock/message/key.ts';
 import { type LockOptions, Redlock } from '../../../../src/redlock.ts';
-import { quickOrSlow } from '../../../support/quick-sample.ts';
+import { splitCases } from '../../../support/quick-sample.ts';
 import { Network } from '../../../support/redlock/virtual-network.ts';
 
 const ROUND_TRIP_MS = 10;
@@ -17,7 +17,7 @@ async function startClients(servers: number, count: number) {
   return { network, clients };
 }
 
-describe.each(quickOrSlow([3], [1, 3]))('on %i servers', (servers) => {
+describe.each(splitCases([3], [1]))('on %i servers', (servers) => {
   it.each(['signal', 'waitMs'] as const)(
     'a reader goes on as soon as the writer ahead of it gives up (%s)',
     async (limit) => {

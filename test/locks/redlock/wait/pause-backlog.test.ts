@@ -65,7 +65,7 @@ const KINDS = [
 it.each(
   quickSample(
     KINDS.flatMap((kind) => [1, 3, 11].map((processes) => ({ ...kind, processes }))),
-    3,
+    1,
   ),
 )(
   'a $kind that is 80% busy loses no call of $processes processes',

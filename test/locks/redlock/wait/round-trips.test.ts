@@ -1,7 +1,7 @@
 /** Callers that don't conflict don't wait for each other. Time is virtual, so a duration is a count of round trips. */
 import { describe, expect, it } from 'vitest';
 import type { LockOptions, Redlock } from '../../../../src/redlock.ts';
-import { quickOrSlow } from '../../../support/quick-sample.ts';
+import { splitCases } from '../../../support/quick-sample.ts';
 import { dropInFixture } from '../../../support/redlock/drop-in.ts';
 import { advanceTime, advanceUntilSettled, serviceFixture } from '../../../support/redlock/quorum.ts';
 
@@ -48,7 +48,7 @@ const KINDS: readonly (readonly [string, number, (locks: Redlock, index: number)
   ],
 ];
 
-describe.each(quickOrSlow([1], [1, 3]))('on %i servers', (servers) => {
+describe.each(splitCases([1], [3]))('on %i servers', (servers) => {
   it.each(KINDS)('40 callers get %s within %i round trips', async (_, maxRoundTrips, call) => {
     const { locks, countRoundTrips } = await distantService(servers);
     expect(await countRoundTrips(times(CALLERS, (i) => call(locks, i)))).toBeLessThanOrEqual(maxRoundTrips);

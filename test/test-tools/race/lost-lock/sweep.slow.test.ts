@@ -96,28 +96,31 @@ describe('if nothing but the sweep fits the budget', () => {
     await expect(search).rejects.toThrow(RaceFound);
   });
 
-  it.each([4, 20])('it finds such a race with %i steps on each side, before a timeout', async (padding) => {
-    vi.spyOn(Budget.prototype, 'isExhausted').mockImplementation(function (this: Budget, share = 1) {
-      return share <= 1 && this.scheduleCount >= 800;
-    });
-    const redis = connect();
-    const locks = new Redlock([redis]);
-    const report = async (count: number) => {
-      for (let step = 0; step < count; step++) await redis.set('status', 'working');
-    };
-    const call = async () => {
-      await report(padding);
-      await redis.incr('busy');
-      const isAlone = (await redis.get('busy')) === '1';
-      await redis.decr('busy');
-      if (isAlone) await redis.set('sent', 1);
-      await report(padding);
-      await locks.using('it', () => report(8));
-    };
-    await expect(explore({ clients: [() => call(), () => call()], faults: ['lost lock'] })).rejects.toThrow(
-      /^Race condition: sent/,
-    );
-  });
+  it.each(quickOrFull([4], [4, 20]))(
+    'it finds such a race with %i steps on each side, before a timeout',
+    async (padding) => {
+      vi.spyOn(Budget.prototype, 'isExhausted').mockImplementation(function (this: Budget, share = 1) {
+        return share <= 1 && this.scheduleCount >= 800;
+      });
+      const redis = connect();
+      const locks = new Redlock([redis]);
+      const report = async (count: number) => {
+        for (let step = 0; step < count; step++) await redis.set('status', 'working');
+      };
+      const call = async () => {
+        await report(padding);
+        await redis.incr('busy');
+        const isAlone = (await redis.get('busy')) === '1';
+        await redis.decr('busy');
+        if (isAlone) await redis.set('sent', 1);
+        await report(padding);
+        await locks.using('it', () => report(8));
+      };
+      await expect(explore({ clients: [() => call(), () => call()], faults: ['lost lock'] })).rejects.toThrow(
+        /^Race condition: sent/,
+      );
+    },
+  );
 
   it('a pass says if the search without a loss was cut short', async () => {
     const redis = connect();

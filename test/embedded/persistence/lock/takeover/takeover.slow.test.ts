@@ -5,8 +5,8 @@ import { SEED } from '../../../../support/seed.ts';
 import { Stage } from './scenario.ts';
 import { SWEEPS, sweep } from './sweeps.ts';
 
-const PAUSE_STRIDE = quickOrFull(3, 1);
-const KILL_STRIDE = quickOrFull(12, 4);
+const PAUSE_STRIDE = quickOrFull(5, 1);
+const KILL_STRIDE = quickOrFull(23, 4);
 
 let stage: Stage;
 beforeAll(async () => {

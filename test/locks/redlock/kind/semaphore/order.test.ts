@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Lock, LockOptions } from '../../../../../src/redlock.ts';
 import { quickOrFull } from '../../../../support/effort.ts';
-import { quickOrSlow } from '../../../../support/quick-sample.ts';
+import { quickOrSlow, splitCases } from '../../../../support/quick-sample.ts';
 import {
   advanceTime,
   advanceUntilSettled,
@@ -72,7 +72,7 @@ it('each process gets its permits in the order of its calls, whatever the rivals
   await fc.assert(property, { seed: Number(SEED), numRuns: quickOrSlow(2, quickOrFull(10, 1_000)) });
 });
 
-describe.each(quickOrSlow([1], [1, 3]))('on %i servers', (servers) => {
+describe.each(splitCases([1], [3]))('on %i servers', (servers) => {
   async function partlyTaken(permits: number, taken: number) {
     const { trueClock, nodes, pod } = serviceFixture(servers);
     const [rival, locks] = [pod(), pod()];

@@ -2,12 +2,12 @@
 
 import { expect, it } from 'vitest';
 import { Redlock } from '../../../../../src/redlock.ts';
-import { quickOrSlow } from '../../../../support/quick-sample.ts';
+import { splitCases } from '../../../../support/quick-sample.ts';
 import { Network } from '../../../../support/redlock/virtual-network.ts';
 
 const CALLS_PER_WORKER = 40;
 
-it.each(quickOrSlow([3], [3, 8, 20]))(
+it.each(splitCases([3], [8, 20]))(
   'tryUsing always gets one of %i permits if there are no more callers than that',
   async (permits) => {
     const network = new Network(1, [3, 3], 1, 3);

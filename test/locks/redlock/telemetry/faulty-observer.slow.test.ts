@@ -4,7 +4,6 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { TransactionFence } from '../../../../src/locks/redlock/fence/transaction/transaction-fence.ts';
 import DropIn from '../../../../src/node-redlock.ts';
 import { LOCK_CHANNELS, type Lock, type LockTelemetry, type Redlock } from '../../../../src/redlock.ts';
-import { quickSample } from '../../../support/quick-sample.ts';
 import { serviceFixture } from '../../../support/redlock/quorum.ts';
 import { captureWarnings, expectWarning } from '../../../support/warnings.ts';
 import { openSqlite } from '../fence/transaction/sqlite.ts';
@@ -119,14 +118,14 @@ describe.each([
   ['record', RECORD_FAULTS],
   ['span', SPAN_FAULTS],
 ])('no call changes its outcome if telemetry.%s', (method, faults) => {
-  it.each(quickSample(Object.entries(faults), 2))('%s', async (_, [fault, warningCount]) => {
+  it.each(Object.entries(faults))('%s', async (_, [fault, warningCount]) => {
     const warnings = captureWarnings('TIDELOCK_TELEMETRY');
     expect(await runAllCalls({ ...WORKING, [method]: fault })).toEqual(await runAllCalls());
     expect(warnings).toHaveLength(warningCount);
   });
 });
 
-it.each(quickSample(Object.values(LOCK_CHANNELS), 1))(
+it.each(Object.values(LOCK_CHANNELS))(
   'no call changes its outcome if a subscriber of %s changes its event and throws',
   async (channel) => {
     const expected = await runAllCalls();
