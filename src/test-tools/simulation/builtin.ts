@@ -31,23 +31,11 @@ import { createStubModule, requireReal, STUBBED_MODULES } from './builtin/stub-m
 import { cloneWithOverrides } from './clone.ts';
 import type { Network } from './network.ts';
 import { MonitoredWorld, type ProcessMonitor } from './process-monitor.ts';
-import { keepPromiseHooksOn } from './promise-hook.ts';
 import { createVirtualDate, createVirtualIntl, createVirtualTemporal } from './virtual-date.ts';
 import { createVirtualFs } from './virtual-fs.ts';
 import { createVirtualDns, createVirtualNet, createVirtualTls } from './virtual-net.ts';
 import { createCryptoOverrides, createVirtualMath } from './virtual-random.ts';
 import { createVirtualTimers } from './virtual-timer.ts';
-
-/**
- * An AsyncLocalStorage that re-enables promise hooks when it is created. The lab turns those hooks off for speed, but
- * AsyncLocalStorage needs them.
- */
-class HookedAsyncLocalStorage<Store> extends asyncHooks.AsyncLocalStorage<Store> {
-  constructor() {
-    super();
-    keepPromiseHooksOn();
-  }
-}
 
 /**
  * Modules that are passed through unchanged, because they use no time, randomness or I/O. If one uses the thread pool,
@@ -56,7 +44,7 @@ class HookedAsyncLocalStorage<Store> extends asyncHooks.AsyncLocalStorage<Store>
 const PASSTHROUGH_MODULES: Readonly<Record<string, unknown>> = {
   assert,
   'assert/strict': assert.strict,
-  async_hooks: { ...asyncHooks, AsyncLocalStorage: HookedAsyncLocalStorage },
+  async_hooks: asyncHooks,
   buffer,
   constants,
   diagnostics_channel: diagnosticsChannel,

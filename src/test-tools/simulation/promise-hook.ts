@@ -1,9 +1,9 @@
 /**
  * Temporarily turns off Node's promise hooks. While any async hook is enabled, Node calls into JavaScript three times
- * per promise. When the lab runs third-party code, those calls take half of the total time. The hooks are only needed
- * if that code uses AsyncLocalStorage.
+ * per promise. When the lab runs third-party code, those calls take half of the total time.
+ * `trackPromises: false` on the lab's own hook wouldn't be enough, because the user's process may have others.
  */
-import { createHook } from 'node:async_hooks';
+import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import { promiseHooks } from 'node:v8';
 
 /**
@@ -12,8 +12,8 @@ import { promiseHooks } from 'node:v8';
  */
 const EMPTY_ASYNC_HOOK = createHook({ init() {} });
 
-let areHooksManaged = false;
-let areHooksNeeded = false;
+/** AsyncLocalStorage only relies on async hooks, which it enables with this method, under `--no-async-context-frame`. */
+const ARE_HOOKS_NEEDED = '_enable' in AsyncLocalStorage.prototype;
 
 /**
  * Turns Node's promise hooks on or off. Must be called while an async hook is enabled. Don't turn them off inside a
@@ -36,7 +36,7 @@ function setPromiseHooksEnabled(isOn: boolean): void {
  * Runs `act` with promise hooks off, unless they are needed. Call it directly from the event loop, not from a promise.
  */
 export function withoutPromiseHooks(act: () => void): void {
-  if (areHooksNeeded) {
+  if (ARE_HOOKS_NEEDED) {
     act();
     return;
   }
@@ -46,22 +46,4 @@ export function withoutPromiseHooks(act: () => void): void {
   } finally {
     setPromiseHooksEnabled(true);
   }
-}
-
-/** Declares that an async hook is enabled, and that promise hooks may be off, until `stopManagingPromiseHooks`. */
-export function startManagingPromiseHooks(): void {
-  areHooksManaged = true;
-}
-
-/** Turns promise hooks on immediately, and keeps them on until `stopManagingPromiseHooks`. */
-export function keepPromiseHooksOn(): void {
-  if (areHooksNeeded || !areHooksManaged) return;
-  areHooksNeeded = true;
-  setPromiseHooksEnabled(true);
-}
-
-/** Allows promise hooks to be turned off again, once the code that needed them has finished. */
-export function stopManagingPromiseHooks(): void {
-  areHooksManaged = false;
-  areHooksNeeded = false;
 }

@@ -4,11 +4,7 @@
  */
 import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
 import { processSeed } from '../../../base/structs/hash-table/hash.ts';
-import {
-  startManagingPromiseHooks,
-  stopManagingPromiseHooks,
-  withoutPromiseHooks,
-} from '../../simulation/promise-hook.ts';
+import { withoutPromiseHooks } from '../../simulation/promise-hook.ts';
 import type { Timeline } from './timeline.ts';
 
 /** Async resource types that always complete within the current simulated event, and so never wait for real time. */
@@ -70,12 +66,9 @@ export function watchForRealTime(timeline: Timeline, onRealTimeUse: RealTimeList
   processSeed();
   activeWatches.add(watch);
   realTimeAsyncHook.enable();
-  startManagingPromiseHooks();
   return () => {
     activeWatches.delete(watch);
-    if (activeWatches.size > 0) return;
-    realTimeAsyncHook.disable();
-    stopManagingPromiseHooks();
+    if (activeWatches.size === 0) realTimeAsyncHook.disable();
   };
 }
 
