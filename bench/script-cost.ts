@@ -13,12 +13,7 @@ import { estimateMsAt } from '../src/script-tools/fuzzer/growth-curve.ts';
 import { applyChange } from '../src/script-tools/fuzzer/replay/change.ts';
 import { describeInputs } from '../src/script-tools/fuzzer/replay/growth-input.ts';
 import { ScratchEngine } from '../src/script-tools/fuzzer/replay/scratch-engine.ts';
-import {
-  estimateTotalMs,
-  type LineWork,
-  NS_PER_UNIT,
-  WORK_UNITS,
-} from '../src/script-tools/profiler/work.ts';
+import { estimateMs, type LineWork, NS_PER_UNIT, WORK_UNITS } from '../src/script-tools/profiler/work.ts';
 import {
   CallRecorder,
   type RecordedCall,
@@ -150,7 +145,8 @@ async function recordCalls(workload: (port: number) => Promise<void>): Promise<r
 
 /** Prints how far the committed weights are off, after one correction for the machine's speed: the median ratio. */
 function report(title: string, measurements: readonly Measurement[]): void {
-  const ratioOf = ({ work, realMs }: Measurement): number => realMs / estimateTotalMs(work);
+  const ratioOf = ({ work, realMs }: Measurement): number =>
+    realMs / work.reduce((ms, line) => ms + estimateMs(line.work), 0);
   const sorted = measurements.toSorted((a, b) => ratioOf(a) - ratioOf(b));
   const correction = ratioOf(sorted[sorted.length >> 1]!);
   const isClose = (each: Measurement): boolean => Math.abs(Math.log2(ratioOf(each) / correction)) <= 1;

@@ -28,7 +28,6 @@ export {
   checkString,
   checkTable,
   optInteger,
-  optNumber,
   optString,
 } from './runtime/argument.ts';
 export {

@@ -300,22 +300,9 @@ export class LuaVm {
     return assignsUpvalues(this.protoOf(fn));
   }
 
-  /** Whether a `LuaRun` is in progress. */
-  get isSuspended(): boolean {
-    return this.#state.isResumable;
-  }
-
   /** Converts an error value to the results of a failed `pcall`. The default returns `false` and the value. */
   set toPcallFailureResults(hook: (value: LuaValue) => readonly LuaValue[]) {
     this.#state.toPcallFailureResults = hook;
-  }
-
-  /** Compiles a small script, so that the first real one doesn't have to wait for the compiler to load. */
-  warmUp(): void {
-    this.compile(
-      'local t={} for i=1,2 do t[i]=function(...) return i..select("#",...) end end return #t',
-      '=warm',
-    );
   }
 }
 

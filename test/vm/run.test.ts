@@ -15,7 +15,7 @@ describe('a run that is suspended between time slices', () => {
     );
     expect(values).toEqual([5050, 'x']);
     expect(slices).toBeGreaterThan(8);
-    expect(vm.isSuspended).toBe(false);
+    expect(vm.host.runtime.state.isResumable).toBe(false);
     expect(vm.call(vm.compile('return pcall(error, {})', '=after'))).toEqual([false, expect.anything()]);
   });
 });

@@ -93,7 +93,9 @@ export class Dict<V> {
 
   /** Removes the key at a slot and moves all later ones down by one, which keeps the order but costs O(size). */
   removeKeepingOrder(slot: number): void {
-    this.#finishWalk();
+    // Complete the active walk first, because every later slot moves.
+    this.#walk?.step(() => false);
+    this.#walk = undefined;
     this.#table.removeKeepingOrder(slot);
     this.#values.splice(slot, 1);
   }
@@ -151,12 +153,6 @@ export class Dict<V> {
     for (let slot = 0; slot < this.size; slot++) yield [this.keyAt(slot), this.valueAt(slot)];
   }
 
-  clear(): void {
-    this.#finishWalk();
-    this.#table.clear();
-    this.#values = [];
-  }
-
   /**
    * Starts an incremental walk over the entries as they are now. Only one walk can be active, so end it when you are
    * done.
@@ -169,17 +165,11 @@ export class Dict<V> {
     this.#walk = undefined;
   }
 
-  /** Completes the active walk immediately, before an operation that moves every slot. */
-  #finishWalk(): void {
-    this.#walk?.step(() => false);
-    this.#walk = undefined;
-  }
-
-  /** A copy with the same slots; values are shared unless `copyValue` copies them. */
-  clone(copyValue?: (value: V) => V): Dict<V> {
+  /** A copy with the same slots, which shares the values. */
+  clone(): Dict<V> {
     const copy = new Dict<V>();
     copy.#table = this.#table.clone();
-    copy.#values = copyValue === undefined ? this.#values.slice() : this.#values.map(copyValue);
+    copy.#values = this.#values.slice();
     return copy;
   }
 }

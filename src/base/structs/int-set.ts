@@ -66,24 +66,8 @@ export class IntSet {
     return this.#values[index];
   }
 
-  /** Returns a member's index in ascending order, or -1 if it isn't present. */
-  indexOf(value: WideInt): number {
-    const wanted = canonicalInt(value);
-    const at = this.#lowerBound(wanted);
-    return this.#values[at] === wanted ? at : -1;
-  }
-
-  /** Returns a uniformly random member, or undefined if the set is empty. `random` must be uniform in [0, 1). */
-  random(random: () => number): WideInt | undefined {
-    return this.#values[Math.floor(random() * this.#values.length)];
-  }
-
   [Symbol.iterator](): IterableIterator<WideInt> {
     return this.#values[Symbol.iterator]();
-  }
-
-  clear(): void {
-    this.#values = [];
   }
 
   clone(): IntSet {

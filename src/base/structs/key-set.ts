@@ -12,7 +12,7 @@ import { KeyTable } from './key-table.ts';
  * @example
  * const set = new KeySet();
  * set.add(bytes('a')); // true: new
- * set.randomKey(() => world.random()); // 'a'
+ * set.keyAt(0); // 'a'
  */
 export class KeySet {
   readonly #table: KeyTable;
@@ -72,18 +72,8 @@ export class KeySet {
     return this.#table.prefetch(keys);
   }
 
-  /** Returns a key's slot, or -1 if it doesn't exist. */
-  slotOf(key: ByteString): number {
-    return this.#table.find(key);
-  }
-
   keyAt(slot: number): ByteString {
     return this.#table.keyAt(slot);
-  }
-
-  /** Returns a uniformly random key, or undefined if the set is empty. `random` must be uniform in [0, 1). */
-  randomKey(random: () => number): ByteString | undefined {
-    return this.size === 0 ? undefined : this.keyAt(Math.floor(random() * this.size));
   }
 
   /** Visits up to `count` keys and returns the next cursor, with the guarantees of `Dict.scan`. */
@@ -100,12 +90,6 @@ export class KeySet {
   /** Iterates over the keys in slot order. Don't modify the set while iterating. */
   [Symbol.iterator](): IterableIterator<ByteString> {
     return this.#table.keys[Symbol.iterator]();
-  }
-
-  clear(): void {
-    this.#walk?.step(() => false);
-    this.#walk = undefined;
-    this.#table.clear();
   }
 
   /** Starts an incremental walk over the current keys. Only one walk can be active, so end it when you are done. */

@@ -4,7 +4,6 @@
  * Scores are never NaN, and -0 equals 0. Rank ranges exclude their end.
  */
 import type { ByteString } from '../bytes.ts';
-import { RankedCursor } from './ranked-tree/cursor.ts';
 import {
   childIndexFor,
   countEntries,
@@ -20,7 +19,6 @@ import {
   removeScore,
   split,
   unlink,
-  verifyTree,
 } from './ranked-tree/node.ts';
 
 /** A callback that receives each entry in turn. Return false to stop. */
@@ -113,11 +111,6 @@ export class RankedTree {
     });
   }
 
-  /** Returns a cursor at a rank, or undefined if the rank is out of range. */
-  at(rank: number): RankedCursor | undefined {
-    return this.#seek(rank) ? new RankedCursor(this.#foundLeaf, this.#foundIndex) : undefined;
-  }
-
   /** Returns the member at a rank, or undefined if the rank is out of range. */
   memberAt(rank: number): ByteString | undefined {
     return this.#seek(rank) ? this.#foundLeaf.members[this.#foundIndex] : undefined;
@@ -126,14 +119,6 @@ export class RankedTree {
   /** Returns the score at a rank, or undefined if the rank is out of range. */
   scoreAt(rank: number): number | undefined {
     return this.#seek(rank) ? this.#foundLeaf.scores[this.#foundIndex] : undefined;
-  }
-
-  first(): RankedCursor | undefined {
-    return this.at(0);
-  }
-
-  last(): RankedCursor | undefined {
-    return this.at(this.#size - 1);
   }
 
   /** Visits the entries with ranks in [start, stop). Don't modify the tree during the visit. */
@@ -193,10 +178,6 @@ export class RankedTree {
     return to - from;
   }
 
-  clear(): void {
-    this.#reset(new RankedNode(), 0, 0);
-  }
-
   /** A copy that shares nothing but the strings. */
   clone(): RankedTree {
     const copy = new RankedTree();
@@ -219,9 +200,9 @@ export class RankedTree {
     return copy;
   }
 
-  /** Verifies the tree's invariants (counts, bounds, heights and links), for tests. @throws Error if one is violated */
-  verify(): void {
-    verifyTree(this.#root, this.#height, this.#size);
+  /** The root and the height, from which tests check the tree's invariants. */
+  get structure(): { readonly root: RankedNode; readonly height: number } {
+    return { root: this.#root, height: this.#height };
   }
 
   #reset(root: RankedNode, height: number, size: number): void {

@@ -193,13 +193,6 @@ export class Ring<T> {
     for (let at = 0; at < this.#length; at++) yield this.get(at) as T;
   }
 
-  clear(): void {
-    this.#detachWalk();
-    this.#cells = [];
-    this.#head = 0;
-    this.#length = 0;
-  }
-
   /** A copy; values are shared unless `copyValue` copies them. */
   clone(copyValue?: (value: T) => T): Ring<T> {
     if (copyValue !== undefined) return Ring.from(this.slice().map(copyValue));

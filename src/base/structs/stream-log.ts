@@ -208,11 +208,6 @@ export class StreamLog {
     });
   }
 
-  clear(): void {
-    this.#chunks.clear();
-    this.#size = 0;
-  }
-
   /** Returns a copy that shares only the field arrays, which are never modified. */
   clone(): StreamLog {
     const copy = new StreamLog(this.#limits);

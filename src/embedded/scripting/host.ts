@@ -23,7 +23,6 @@ export interface ScriptCompat extends ServerVersion {
   readonly endsLibraryAtNul: boolean;
   readonly joinsQuotedWords: boolean;
   readonly keepsLineEndsOfErrors: boolean;
-  readonly checksArityInScripts: boolean;
 }
 
 export interface ScriptHost {

@@ -72,10 +72,6 @@ export function estimateMs(work: Work): number {
   return WORK_UNITS.reduce((ns, unit) => ns + work[unit] * NS_PER_UNIT[unit], 0) / 1e6;
 }
 
-export function estimateTotalMs(lines: readonly LineWork[]): number {
-  return lines.reduce((ms, { work }) => ms + estimateMs(work), 0);
-}
-
 const TIME_UNITS = [
   ['days', 172_800_000, 86_400_000],
   ['h', 3_600_000, 3_600_000],

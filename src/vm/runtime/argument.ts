@@ -33,11 +33,6 @@ export function checkTable(position: number, value: LuaValue, count?: number): L
   return value instanceof LuaTable ? value : badType(position, 'table', value, count);
 }
 
-/** Like `checkNumber`, but returns `fallback` for a nil or missing argument. */
-export function optNumber(position: number, value: LuaValue, fallback: number): number {
-  return value === undefined ? fallback : checkNumber(position, value);
-}
-
 export function optInteger(position: number, value: LuaValue, fallback: number): number {
   return value === undefined ? fallback : checkInteger(position, value);
 }

@@ -53,8 +53,6 @@ export interface LuaHost {
   index(object: LuaValue, key: LuaValue): LuaValue;
   /** `a < b` with metamethods; raises "attempt to compare …". */
   lessThan(a: LuaValue, b: LuaValue): boolean;
-  /** `a == b` with metamethods. */
-  equals(a: LuaValue, b: LuaValue): boolean;
   /** Charges fuel for a builtin's work: about one unit per 16 bytes, or per element. */
   chargeFuel(units: number): void;
   /** The bytecode of a Lua function, for string.dump. */

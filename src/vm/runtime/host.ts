@@ -5,8 +5,6 @@ import { dumpFunction } from '../dump/dump.ts';
 import { numberToString } from '../value/number.ts';
 import {
   Coroutine,
-  firstResult,
-  isTruthy,
   type LuaFunction,
   type LuaGenerator,
   type LuaResult,
@@ -122,13 +120,6 @@ export class Host implements LuaHost {
 
   lessThan(a: LuaValue, b: LuaValue): boolean {
     return this.runtime.arithmetic.less(a, b, undefined);
-  }
-
-  equals(a: LuaValue, b: LuaValue): boolean {
-    if (a === b) return true;
-    const handler = this.runtime.arithmetic.equalityHandler(a, b);
-    if (handler === undefined) return false;
-    return isTruthy(firstResult(this.call(handler, a, b)));
   }
 
   dump(fn: LuaFunction): string {

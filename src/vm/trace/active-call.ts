@@ -92,11 +92,6 @@ export class ActiveCall implements InterpretedCall {
     );
   }
 
-  /** The values of `...`. */
-  get varargs(): readonly LuaValue[] {
-    return this.frame.varargs;
-  }
-
   /** Call this when the frame's coroutine is resumed, to link its bottom frame to `resumer`. */
   linkToResumer(resumer: InterpretedCall | undefined): void {
     let first: ActiveCall = this;

@@ -99,16 +99,6 @@ describe('Dict', () => {
     ]);
     dict.removeAt(0);
     expect([...dict]).toEqual([[name(2), 'c']]);
-    dict.clear();
-    expect([dict.size, dict.values, dict.keys]).toEqual([0, [], []]);
-  });
-
-  it('clone copies values with the given function', () => {
-    const dict = new Dict<number[]>();
-    dict.set(name(1), [1]);
-    const copy = dict.clone((value) => value.slice());
-    copy.get(name(1))?.push(2);
-    expect(dict.get(name(1))).toEqual([1]);
   });
 
   it('removeKeepingOrder preserves insertion order and lookups at every size', async () => {

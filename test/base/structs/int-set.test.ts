@@ -36,13 +36,9 @@ describe('IntSet', () => {
         assert.deepEqual([...set].map(BigInt), sorted);
         assert.deepEqual([...set.clone()], [...set.values]);
         for (const [place, value] of sorted.entries()) {
-          assert.deepEqual(
-            [set.has(value), set.indexOf(value), set.at(place)],
-            [true, place, canonicalInt(value)],
-          );
+          assert.deepEqual([set.has(value), set.at(place)], [true, canonicalInt(value)]);
         }
         assert.equal(set.has(31), false);
-        assert.equal(set.indexOf(31), -1);
       }),
     );
   });
@@ -59,14 +55,5 @@ describe('IntSet', () => {
     set.add(7n);
     set.add(MAX_INT64);
     expect([...set]).toEqual([7, MAX_INT64]);
-  });
-
-  it('can pick any member at random, and returns undefined when empty', () => {
-    const set = new IntSet();
-    expect(set.random(() => 0)).toBeUndefined();
-    for (const value of [9, 3, 6]) set.add(value);
-    expect([0, 0.4, 0.99].map((random) => set.random(() => random))).toEqual([3, 6, 9]);
-    set.clear();
-    expect(set.size).toBe(0);
   });
 });

@@ -51,20 +51,10 @@ describe('KeySet', () => {
     for (let i = 50; i < 100; i++) expect(seen).toContain(name(i));
   });
 
-  it('can pick any key at random, and returns undefined when empty', () => {
-    const set = new KeySet();
-    expect(set.randomKey(() => 0)).toBeUndefined();
-    set.add(name(1));
-    set.add(name(2));
-    expect([set.randomKey(() => 0), set.randomKey(() => 0.99)]).toEqual([name(1), name(2)]);
-  });
-
   it('moves the last key into the slot of a removed key', () => {
     const set = new KeySet();
     for (let i = 0; i < 3; i++) set.add(name(i));
     set.removeAt(0);
-    expect([set.keyAt(0), set.slotOf(name(1)), set.slotOf(name(0))]).toEqual([name(2), 1, -1]);
-    set.clear();
-    expect(set.size).toBe(0);
+    expect([set.keys, set.has(name(1)), set.has(name(0))]).toEqual([[name(2), name(1)], true, false]);
   });
 });

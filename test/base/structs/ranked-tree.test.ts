@@ -5,11 +5,14 @@ import { type ByteString, bytes, compareBytes } from '../../../src/base/bytes.ts
 import { RankedTree } from '../../../src/base/structs/ranked-tree.ts';
 import { ManualWorld } from '../../../src/base/world.ts';
 import { quickRuns } from '../../support/quick-sample.ts';
+import { verifyTree } from './ranked-tree/verify.ts';
 
 type Entry = readonly [score: number, member: ByteString];
 
 const byOrder = (a: Entry, b: Entry): number => a[0] - b[0] || compareBytes(a[1], b[1]);
 const name = (i: number): ByteString => bytes(`m${i}`);
+
+const verify = ({ structure, size }: RankedTree): void => verifyTree(structure.root, structure.height, size);
 
 function entriesOf(tree: RankedTree): Entry[] {
   const entries: Entry[] = [];
@@ -66,7 +69,7 @@ class TreeWithModel {
     assert.equal(this.tree.size, sorted.length);
     assert.deepEqual(entriesOf(this.tree), sorted);
     assert.deepEqual(reversedOf(this.tree), sorted.toReversed());
-    this.tree.verify();
+    verify(this.tree);
   }
 }
 
@@ -132,10 +135,10 @@ describe('RankedTree', () => {
       const start = pick(tree.size);
       tree.deleteRange(start, start + pick(900));
       for (let i = 0; i < 60 && tree.size > 0; i++) {
-        const cursor = tree.at((start + i) % tree.size);
-        if (cursor !== undefined) assert.equal(tree.delete(cursor.score, cursor.member), true);
+        const rank = (start + i) % tree.size;
+        assert.equal(tree.delete(tree.scoreAt(rank)!, tree.memberAt(rank)!), true);
       }
-      tree.verify();
+      verify(tree);
     }
   });
 
@@ -148,7 +151,7 @@ describe('RankedTree', () => {
     }
     expect(tree.rankOf(5, bytes('absent'))).toBe(-1);
     expect(tree.rankOf(91, name(0))).toBe(-1);
-    expect([tree.at(-1), tree.at(700), tree.memberAt(700), tree.scoreAt(-1)]).toEqual(
+    expect([tree.memberAt(-1), tree.scoreAt(700), tree.memberAt(700), tree.scoreAt(-1)]).toEqual(
       Array(4).fill(undefined),
     );
   });
@@ -204,18 +207,6 @@ describe('RankedTree', () => {
     expect(visits).toBe(9);
   });
 
-  it('a cursor steps forward to the last entry and back to the first, and goes no further', () => {
-    const tree = treeOf(Array.from({ length: 200 }, (_, i): Entry => [i, name(i)]));
-    const cursor = tree.at(100);
-    let steps = 0;
-    while (cursor?.next()) steps++;
-    expect([steps, cursor?.score, cursor?.member]).toEqual([99, 199, name(199)]);
-    while (cursor?.previous()) steps++;
-    expect([steps, cursor?.score]).toEqual([298, 0]);
-    expect([tree.first()?.score, tree.last()?.score]).toEqual([0, 199]);
-    expect([new RankedTree().first(), new RankedTree().last()]).toEqual([undefined, undefined]);
-  });
-
   it('fromSorted builds the same entries as insertion, and the tree stays writable', () => {
     for (const length of [0, 1, 48, 49, 2_400, 10_000]) {
       const entries = Array.from({ length }, (_, i): Entry => [i >> 2, name(i)]).sort(byOrder);
@@ -223,11 +214,11 @@ describe('RankedTree', () => {
         entries.map(([score]) => score),
         entries.map(([, member]) => member),
       );
-      tree.verify();
+      verify(tree);
       expect(entriesOf(tree)).toEqual(entries);
       tree.insert(-1, bytes('new'));
       expect([tree.size, tree.memberAt(0)]).toEqual([length + 1, 'new']);
-      tree.verify();
+      verify(tree);
     }
   });
 
@@ -236,10 +227,8 @@ describe('RankedTree', () => {
     const copy = tree.clone();
     tree.deleteRange(0, 990);
     copy.delete(500, name(500));
-    copy.verify();
+    verify(copy);
     expect([tree.size, copy.size, entriesOf(copy).length]).toEqual([10, 999, 999]);
-    tree.clear();
-    expect([tree.size, entriesOf(tree)]).toEqual([0, []]);
   });
 
   it('orders the scores -0 and 0 as equal, but preserves the sign', () => {

@@ -141,8 +141,6 @@ describe('Ring', () => {
     ring.trim(2_000, 2_010);
     expect(ring.slice()).toEqual([2000, 2001, 2002, 2003, 2004, 2005, 2006, 2007, 2008, 2009]);
     expect(ring.capacity).toBeLessThanOrEqual(32);
-    ring.clear();
-    expect([ring.length, ring.capacity]).toEqual([0, 0]);
   });
 
   it('clone copies values with the given function', () => {

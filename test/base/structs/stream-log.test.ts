@@ -149,8 +149,6 @@ describe('StreamLog', () => {
     log.range(MIN_STREAM_ID, MAX_STREAM_ID, () => ++visits < 3);
     log.rangeReverse(MIN_STREAM_ID, MAX_STREAM_ID, () => ++visits < 9);
     expect(visits).toBe(9);
-    log.clear();
-    expect([log.size, log.firstId(), log.lastId(), entriesOf(log)]).toEqual([0, undefined, undefined, []]);
   });
 });
 

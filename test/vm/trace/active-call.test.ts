@@ -46,7 +46,7 @@ local function f(a, b, ...)
 end
 f(1, 2, 'x', 'y')`;
 
-  it('include the locals in scope, upvalues and varargs, with their values', () => {
+  it('include the locals in scope and the upvalues, with their values', () => {
     expect(inspectAt(source, 3, ({ locals }) => named(locals))).toEqual([
       ['a', 1],
       ['b', 2],
@@ -61,7 +61,6 @@ f(1, 2, 'x', 'y')`;
       ['a', 15],
     ]);
     expect(inspectAt(source, 7, ({ upvalues }) => named(upvalues))).toEqual([['outer', 'o']]);
-    expect(inspectAt(source, 9, ({ varargs }) => varargs)).toEqual(['x', 'y']);
   });
 
   it('can be modified by a hook, even if a closure has captured them', () => {

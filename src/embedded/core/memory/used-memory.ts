@@ -39,9 +39,7 @@ export interface MemoryUsage {
   readonly scriptBytes: number;
   readonly functionBytes: number;
   readonly keyCount: number;
-  /** The overhead of the databases' key and expiry tables. */
-  readonly tableBytes: number;
-  /** The keys and values, excluding `tableBytes`. */
+  /** The keys and values, excluding the overhead of the databases' key and expiry tables. */
   readonly datasetBytes: number;
 }
 
@@ -100,7 +98,6 @@ export function measureMemoryUsage(consumers: MemoryConsumers): MemoryUsage {
     scriptBytes,
     functionBytes,
     keyCount,
-    tableBytes,
     datasetBytes: Math.max(0, dataBytes - tableBytes),
   };
 }

@@ -40,7 +40,6 @@ export class Stats {
   errorReplies = 0;
   /** The number of commands from the master that failed on this replica. */
   unexpectedErrors = 0;
-  totalBlockedCommands = 0;
   /** The number of module values created so far. Used to give each one the ID that VINFO shows. */
   moduleValueCount = 0;
   /** Replica synchronisations: full, partial, and partial ones refused because the backlog no longer had the data. */

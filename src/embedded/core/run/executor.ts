@@ -486,11 +486,10 @@ export class Executor implements CommandRunner {
   #block(session: Session, request: Pick<Waiter, 'command' | 'argv' | 'block'>): Reply | undefined {
     const { block } = request;
     if (!session.mayBlock) return block.nonBlockingReply;
-    const { waiting, stats, world } = this.#engine;
+    const { waiting, world } = this.#engine;
     const waiter: Waiter = { ...request, session, db: session.db, timeoutTimer: undefined };
     session.waiter = waiter;
     waiting.add(waiter);
-    stats.totalBlockedCommands++;
     if (block.timeoutMs > 0)
       waiter.timeoutTimer = world.setTimer(() => this.#timeOut(waiter), block.timeoutMs);
     if (block.retryInMs !== undefined) scheduleWaiterRetry(this.#engine, waiter);

@@ -34,35 +34,6 @@ export class HistoryError extends Error {
   }
 }
 
-/** Collects events in order of time. Throws if the order is wrong, which is a bug in the simulation. */
-export class HistoryBuilder {
-  readonly #header: RunHeader;
-  readonly #events: LabEvent[] = [];
-  #lastEventAtUs = 0;
-
-  constructor(header: RunHeader) {
-    this.#header = header;
-  }
-
-  /** Whether the history is full, so that the run must end. */
-  get isFull(): boolean {
-    return this.#events.length >= MAX_EVENTS;
-  }
-
-  record(event: LabEvent): void {
-    if (this.isFull) throw new Error(`a history holds at most ${MAX_EVENTS} events`);
-    if (!Number.isSafeInteger(event.at) || event.at < this.#lastEventAtUs)
-      throw new Error(`${event.kind} at ${event.at} comes after an event at ${this.#lastEventAtUs}`);
-    this.#lastEventAtUs = event.at;
-    this.#events.push(event);
-  }
-
-  /** Returns a copy of the history so far. */
-  copyHistory(): History {
-    return { header: this.#header, events: this.#events.slice() };
-  }
-}
-
 /**
  * Serialises a history as JSON Lines. Fields are sorted, so equal histories give equal strings.
  *

@@ -71,10 +71,6 @@ export class Recorder {
     return this.#events;
   }
 
-  get size(): number {
-    return this.#events.length;
-  }
-
   /** Records an event. The object is mutated instead of copied, because copying took a tenth of a run's time. */
   write(newEvent: NewEvent): void {
     if (this.#events.length >= MAX_EVENTS)

@@ -9,8 +9,8 @@ import {
   rebalance,
   removeFrom,
   split,
-  verifyTree,
 } from '../../../../src/base/structs/ranked-tree/node.ts';
+import { verifyTree } from './verify.ts';
 
 function leafOf(from: number, to: number): RankedNode {
   const leaf = new RankedNode();

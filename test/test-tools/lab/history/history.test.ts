@@ -4,7 +4,6 @@ import { checkHistory } from '../../../../src/test-tools/lab/check/check-run.ts'
 import type { LabEvent } from '../../../../src/test-tools/lab/history/event.ts';
 import {
   type History,
-  HistoryBuilder,
   hashHistory,
   readHistory,
   writeHistory,
@@ -124,16 +123,6 @@ describe('serialising a history', () => {
       'line 3: at must not be earlier than in the previous event',
     ],
   ])('readHistory throws for %s', (_, text, message) => expect(() => readHistory(text)).toThrow(message));
-});
-
-describe('Recorder', () => {
-  it('stores events, and throws for one whose time is earlier than the last or not an integer', () => {
-    const recorder = new HistoryBuilder(header());
-    recorder.record({ at: 5, kind: 'healed' });
-    expect(() => recorder.record({ at: 4, kind: 'end' })).toThrow('end at 4 comes after an event at 5');
-    expect(() => recorder.record({ at: 5.5, kind: 'end' })).toThrow('end at 5.5');
-    expect(recorder.copyHistory()).toEqual({ header: header(), events: [{ at: 5, kind: 'healed' }] });
-  });
 });
 
 it('a history that tidelock 0.16 wrote keeps its events, its hash and its verdict', () => {

@@ -17,15 +17,13 @@ export type ParseResult = 'command' | 'note' | 'cut' | 'end' | 'malformed';
 export class CommandReader {
   readonly #bytes: Buffer;
   /** The offset up to which the buffer has been parsed. */
-  offset: number;
+  offset = 0;
   /** The last command that was parsed. */
   argv: ByteString[] = [];
-  missingBytes = 1;
   #end = 0;
 
-  constructor(bytes: Buffer, at = 0) {
+  constructor(bytes: Buffer) {
     this.#bytes = bytes;
-    this.offset = at;
   }
 
   /** Parses the next item. After `cut` or `malformed`, `offset` is unchanged. */
@@ -34,8 +32,7 @@ export class CommandReader {
     const first = this.#bytes[this.offset];
     if (first === ANNOTATION_PREFIX_BYTE) {
       const end = this.#findLineEnd(this.offset);
-      if (end < 0)
-        return this.#bytes.length - this.offset > MAX_LINE_BYTES ? 'malformed' : this.#reportTruncated(1);
+      if (end < 0) return this.#bytes.length - this.offset > MAX_LINE_BYTES ? 'malformed' : 'cut';
       this.offset = end;
       return 'note';
     }
@@ -53,7 +50,7 @@ export class CommandReader {
       if (typeof length === 'string') return length;
       const start = this.#end;
       this.#end += length + 2;
-      if (this.#end > this.#bytes.length) return this.#reportTruncated(this.#end - this.#bytes.length);
+      if (this.#end > this.#bytes.length) return 'cut';
       if (this.#bytes[this.#end - 1] !== LF) return 'malformed';
       argv.push(bytes(this.#bytes.latin1Slice(start, start + length)));
     }
@@ -66,7 +63,7 @@ export class CommandReader {
   #parseHeader(type: number): number | 'cut' | 'malformed' {
     const content = this.#bytes;
     let at = this.#end;
-    if (at >= content.length) return this.#reportTruncated(1);
+    if (at >= content.length) return 'cut';
     if (content[at++] !== type) return 'malformed';
     let value = 0;
     const first = at;
@@ -76,15 +73,10 @@ export class CommandReader {
       value = value * 10 + digit;
     }
     if (at - first > 10) return 'malformed';
-    if (at + 2 > content.length) return this.#reportTruncated(at + 2 - content.length);
+    if (at + 2 > content.length) return 'cut';
     if (at === first || content[at + 1] !== LF) return 'malformed';
     this.#end = at + 2;
     return value;
-  }
-
-  #reportTruncated(missing: number): 'cut' {
-    this.missingBytes = missing;
-    return 'cut';
   }
 
   #findLineEnd(start: number): number {
