@@ -36,6 +36,11 @@ export const DB_OUT_OF_RANGE = new ErrorReply('ERR DB index is out of range');
 export const NUMKEYS_TOO_LARGE = new ErrorReply("ERR Number of keys can't be greater than number of args");
 export const NUMKEYS_NEGATIVE = new ErrorReply("ERR Number of keys can't be negative");
 
+/** Builds an ERR reply from a message that may quote user input, so line breaks are removed. */
+export function errorReply(text: string): ErrorReply {
+  return new ErrorReply(replaceLineBreaks(`ERR ${text}`));
+}
+
 /** The error for a script that is not in the cache. */
 export function noScript({ product }: Pick<ServerVersion, 'product'>): ErrorReply {
   return product === 'valkey' ? NO_SCRIPT_IN_VALKEY : NO_SCRIPT;

@@ -3,10 +3,12 @@
  * length never makes it allocate more than the input could contain. Files are read in chunks: if a chunk ends in the
  * middle of a value, it throws Shortage, and the caller retries with more bytes.
  */
+
 import { type ByteString, bytes, MAX_STRING_BYTES } from '../../base/bytes.ts';
 import { bufferPool } from '../../base/memory/buffer-pool.ts';
 import { readLatin1 } from '../../base/memory/latin1.ts';
 import { MIN_EXTERNAL_STRING_BYTES } from '../../base/memory/transient-string.ts';
+import { canonicalInt } from '../../base/structs/int-set.ts';
 import { decompressLzf, MAX_EXPANSION_RATIO } from './lzf.ts';
 import { NeedMoreBytes, RdbCorruptionError } from './rdb-corruption-error.ts';
 import { LENGTH_32_MARKER, LENGTH_64_MARKER, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
@@ -97,8 +99,7 @@ export class RdbReader {
     if (this.#position < this.#end && this.#bytes[this.#position] !== LENGTH_64_MARKER)
       return this.readLength();
     const content = this.readRaw(9);
-    const value = content.readBigUInt64BE(1);
-    return value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
+    return canonicalInt(content.readBigUInt64BE(1));
   }
 
   /** Reads a string, whether it is raw, integer-encoded or compressed. @throws RdbCorruptionError */
@@ -116,6 +117,12 @@ export class RdbReader {
     const text = readLatin1(plain, 0, plain.length);
     bufferPool.recycle(plain);
     return text;
+  }
+
+  readStrings(count: number): ByteString[] {
+    const strings: ByteString[] = [];
+    for (let left = count; left > 0; left--) strings.push(this.readString());
+    return strings;
   }
 
   /**

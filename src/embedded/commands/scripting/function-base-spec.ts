@@ -1,6 +1,4 @@
 /** Command metadata and helpers shared by the FUNCTION subcommands. */
-import { replaceLineBreaks } from '../../../base/error-reply.ts';
-import { ErrorReply } from '../../../base/reply.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
 import type { FunctionRunner } from '../../core/port/function-runner.ts';
 import type { Context } from '../../core/run/context.ts';
@@ -23,9 +21,4 @@ export const writeSpec = {
 
 export function functionRunnerOf(ctx: Context): FunctionRunner {
   return runnerOf(ctx).functions;
-}
-
-/** Builds an error reply from a message that may quote user input, so line breaks are removed. */
-export function errorReply(text: string): ErrorReply {
-  return new ErrorReply(replaceLineBreaks(`ERR ${text}`));
 }

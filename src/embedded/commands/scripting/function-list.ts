@@ -1,6 +1,6 @@
 /** FUNCTION LIST and FUNCTION STATS, which describe the loaded libraries and the running function. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { untilNul } from '../../../base/error-reply.ts';
+import { errorReply, untilNul } from '../../../base/error-reply.ts';
 import { ErrorReply, MapReply, type Reply, SetReply, Status } from '../../../base/reply.ts';
 import { compileGlob } from '../../../base/structs/glob.ts';
 import { isKeyword } from '../../core/command/argument.ts';
@@ -9,7 +9,7 @@ import type { RunningScript } from '../../core/command/outcome.ts';
 import type { FunctionInfo, LibraryInfo } from '../../core/port/function-runner.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { baseSpec, errorReply, functionRunnerOf } from './function-base-spec.ts';
+import { baseSpec, functionRunnerOf } from './function-base-spec.ts';
 
 const MISSING_LIBRARY_NAME = new ErrorReply('ERR library name argument was not given');
 

@@ -1,10 +1,10 @@
 /** FUNCTION: loads, removes, dumps and restores libraries of functions. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { subcommandSyntaxError, untilNul } from '../../../base/error-reply.ts';
+import { errorReply, subcommandSyntaxError, untilNul } from '../../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { command, containerCommand } from '../../core/run/handler.ts';
-import { baseSpec, errorReply, functionRunnerOf, writeSpec } from './function-base-spec.ts';
+import { baseSpec, functionRunnerOf, writeSpec } from './function-base-spec.ts';
 import { functionHelp } from './function-help.ts';
 import { list, stats } from './function-list.ts';
 

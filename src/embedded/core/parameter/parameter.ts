@@ -107,7 +107,7 @@ export function currentValue(config: Config, parameter: Parameter): ParameterVal
   return 'value' in parsed ? parsed.value : '';
 }
 
-function formatValue(value: ParameterValue): string {
+export function formatValue(value: ParameterValue): string {
   return typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value);
 }
 

@@ -5,6 +5,7 @@ import type { Core } from '../../core/core.ts';
 import {
   applyParameter,
   findParameter,
+  formatValue,
   type Parameter,
   parameterNames,
   parseParameterValue,
@@ -85,10 +86,6 @@ function setParameter(
   if ('problem' in parsed)
     throw new TypeError(`${parameter.name} '${toText(value.text)}': ${parsed.problem}`);
   applyParameter(core, parameter, parsed.value);
-}
-
-function formatValue(value: string | number | boolean): string {
-  return typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value);
 }
 
 function suggestSetting(core: Core, name: string): string {

@@ -2,7 +2,9 @@
  * Writes a stream node by node. Deleted entries are written as empty tombstones, so that the loaded nodes are as full
  * as before and approximate trimming gives the same results.
  */
+
 import { EMPTY } from '../../../base/bytes.ts';
+import { canonicalInt } from '../../../base/structs/int-set.ts';
 import type { StreamEntry } from '../../../base/structs/packed-entries.ts';
 import type { StreamChunk } from '../../../base/structs/stream-chunk.ts';
 import type { StreamId, Uint64 } from '../../../base/structs/stream-id.ts';
@@ -89,8 +91,7 @@ function hasSameFieldNames(fields: readonly string[], names: readonly string[]):
 /** Returns the signed 64-bit difference between two parts of stream IDs. */
 function signedDifference(to: Uint64, from: Uint64): Uint64 {
   if (typeof to === 'number' && typeof from === 'number') return to - from;
-  const wide = BigInt.asIntN(64, BigInt(to) - BigInt(from));
-  return wide >= Number.MIN_SAFE_INTEGER && wide <= Number.MAX_SAFE_INTEGER ? Number(wide) : wide;
+  return canonicalInt(BigInt.asIntN(64, BigInt(to) - BigInt(from)));
 }
 
 /** Writes the counters and consumer groups, which follow the nodes. */

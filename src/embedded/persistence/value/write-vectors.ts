@@ -3,6 +3,7 @@
  * uses the first version of the format, which every Redis 8 can read.
  */
 
+import { canonicalInt } from '../../../base/structs/int-set.ts';
 import type { RdbWriter } from '../../rdb/rdb-writer.ts';
 import {
   HNSW_M_MULTIPLIER,
@@ -84,6 +85,5 @@ function floatToBits(value: number): number {
 }
 
 function joinUint32s(high: number, low: number): number | bigint {
-  const value = (BigInt(high) << 32n) | BigInt(low);
-  return value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
+  return canonicalInt((BigInt(high) << 32n) | BigInt(low));
 }

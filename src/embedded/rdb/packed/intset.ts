@@ -2,6 +2,7 @@
  * Intset, Redis's encoding for small sets of integers (intset.c): a u32 member width, a u32 member count, then the
  * sorted members.
  */
+import { canonicalInt } from '../../../base/structs/int-set.ts';
 import { RdbCorruptionError } from '../rdb-corruption-error.ts';
 
 const HEADER_BYTES = 8;
@@ -17,17 +18,13 @@ export function readIntset(content: Buffer, offset: number): WideInteger[] {
     throw new RdbCorruptionError('an intset has the wrong length in its header', offset);
   const members: WideInteger[] = [];
   for (let at = HEADER_BYTES; at < content.length; at += width) {
-    const member = width === 8 ? toNumberIfSafe(content.readBigInt64LE(at)) : content.readIntLE(at, width);
+    const member = width === 8 ? canonicalInt(content.readBigInt64LE(at)) : content.readIntLE(at, width);
     const before = members.at(-1);
     if (before !== undefined && before >= member)
       throw new RdbCorruptionError('the members of an intset are not in order', offset + at);
     members.push(member);
   }
   return members;
-}
-
-function toNumberIfSafe(value: bigint): WideInteger {
-  return value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
 }
 
 /** Makes an intset of members in ascending order, with the smallest possible width. */

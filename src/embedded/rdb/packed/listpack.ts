@@ -3,8 +3,10 @@
  * items, and 0xFF. Each item has an encoding, data, and a back-length that lets Redis iterate in reverse. Strings that
  * spell a 64-bit integer are stored as integers.
  */
+
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { readLatin1 } from '../../../base/memory/latin1.ts';
+import { canonicalInt } from '../../../base/structs/int-set.ts';
 import { RdbCorruptionError } from '../rdb-corruption-error.ts';
 
 const HEADER_BYTES = 6;
@@ -80,8 +82,7 @@ export class ListpackReader {
     if (first === 0xf0) return this.#readStringAt(at + 4, content.readUInt32LE(at));
     this.#position = at + size;
     if (size < 8) return content.readIntLE(at, size);
-    const value = content.readBigInt64LE(at);
-    return value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
+    return canonicalInt(content.readBigInt64LE(at));
   }
 
   #readStringAt(start: number, length: number): ByteString {

@@ -72,7 +72,7 @@ function buildExpiringHash(pairs: ByteString[], expiresAtMs: number[], isPacked:
 /** Reads a hash template, which consists of an ID and field names, and adds it to `templates`. */
 export function readHashTemplate(reader: RdbReader, templates: HashTemplates): void {
   const id = reader.readLength();
-  templates.set(id, readStrings(reader, reader.readCount()));
+  templates.set(id, reader.readStrings(reader.readCount()));
 }
 
 /** Reads a hash that refers to one of the file's templates. */
@@ -98,7 +98,7 @@ export function readSelfContainedTemplateHash(reader: RdbReader, type: number): 
 function readFieldNames(reader: RdbReader): readonly ByteString[] {
   const format = reader.readLength();
   if (format === FIELD_NAMES_FORMAT.listpack) return readListpackItems(reader);
-  if (format === FIELD_NAMES_FORMAT.strings) return readStrings(reader, reader.readCount());
+  if (format === FIELD_NAMES_FORMAT.strings) return reader.readStrings(reader.readCount());
   throw reader.corruptionError(`a hash template has the unknown format ${format}`);
 }
 
@@ -108,7 +108,7 @@ function fillTemplate(
   names: readonly ByteString[],
   packed: readonly ByteString[] | undefined,
 ): RdbHash {
-  const values = packed ?? readStrings(reader, names.length);
+  const values = packed ?? reader.readStrings(names.length);
   if (names.length !== values.length)
     throw reader.corruptionError('a hash has the wrong number of values for its template');
   const pairs = names.flatMap((name, at) => [name, values[at]!]);
@@ -118,10 +118,4 @@ function fillTemplate(
 function readListpackItems(reader: RdbReader): ByteString[] {
   const content = reader.readStringAsBuffer();
   return readListpack(content, reader.fileOffset - content.length);
-}
-
-function readStrings(reader: RdbReader, count: number): ByteString[] {
-  const strings: ByteString[] = [];
-  for (let left = count; left > 0; left--) strings.push(reader.readString());
-  return strings;
 }

@@ -68,17 +68,17 @@ function opener(read: OpenCollection['read'], partSize?: number): CollectionOpen
 
 /** The types that are stored as a count, followed by that many items. */
 const OPENER_BY_TYPE: Readonly<Record<number, CollectionOpener>> = {
-  [RDB_TYPE.list]: opener((reader, count) => ({ kind: 'list', elements: readStrings(reader, count) })),
+  [RDB_TYPE.list]: opener((reader, count) => ({ kind: 'list', elements: reader.readStrings(count) })),
   [RDB_TYPE.set]: opener((reader, count) => ({
     kind: 'set',
-    members: readStrings(reader, count),
+    members: reader.readStrings(count),
     isPacked: false,
   })),
   [RDB_TYPE.zsetOfText]: opener((reader, count) => readZSet(reader, count, readTextScore)),
   [RDB_TYPE.zset]: opener((reader, count) => readZSet(reader, count, () => reader.readDouble())),
   [RDB_TYPE.hash]: opener((reader, count) => ({
     kind: 'hash',
-    pairs: readStrings(reader, 2 * count),
+    pairs: reader.readStrings(2 * count),
     isPacked: false,
   })),
   [RDB_TYPE.listOfZiplists]: opener(
@@ -167,12 +167,6 @@ export function readValue(reader: RdbReader, type: number, context: ValueContext
     throw reader.corruptionError(UNSUPPORTED_TYPE_ERRORS[type] ?? `unknown value type ${type}`);
   unsupported.skip(reader);
   return new SkippedValue(unsupported);
-}
-
-function readStrings(reader: RdbReader, count: number): ByteString[] {
-  const found: ByteString[] = [];
-  for (let left = count; left > 0; left--) found.push(reader.readString());
-  return found;
 }
 
 function readPacked(reader: RdbReader, unpack: Unpack): ByteString[] {

@@ -1,6 +1,6 @@
 /** Parses a library's shebang line, which gives its engine and name: `#!lua name=mylib`. */
 import { type ByteString, bytes, EMPTY } from '../../../base/bytes.ts';
-import { replaceLineBreaks, untilNul } from '../../../base/error-reply.ts';
+import { errorReply, untilNul } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { splitArguments } from '../../../base/split-arguments.ts';
 import type { ScriptCompat } from '../host.ts';
@@ -57,8 +57,4 @@ function readName(options: readonly ByteString[]): string {
   }
   if (name === undefined) throw MISSING_NAME;
   return name;
-}
-
-function errorReply(text: string): ErrorReply {
-  return new ErrorReply(replaceLineBreaks(`ERR ${text}`));
 }

@@ -1,9 +1,10 @@
 /** `redis.register_function`, which is called with a name and a callback, or with a table of named arguments. */
-import { type ByteString, bytes } from '../../../base/bytes.ts';
+
+import type { ByteString } from '../../../base/bytes.ts';
 import { untilNul } from '../../../base/error-reply.ts';
-import { formatG } from '../../../base/number/number.ts';
 import { type LuaFunction, LuaTable, type LuaValue, NONE } from '../../../vm/index.ts';
 import { findScriptFlag, SCRIPT_FLAGS, type ScriptFlag } from '../flag.ts';
+import { toLuaString } from '../redis-library.ts';
 import { redisApiError } from '../script-error.ts';
 import type { LibraryFunction } from './library.ts';
 import { BAD_NAME_MESSAGE, isValidName } from './library-shebang.ts';
@@ -115,10 +116,4 @@ function readFlags(table: LuaValue): ReadonlySet<ScriptFlag> {
     if (flag === undefined) throw registrationError(UNKNOWN_FLAG);
     flags.add(flag);
   }
-}
-
-/** Converts a string or number to a string, like `lua_tolstring`. Returns undefined for other types. */
-function toLuaString(value: LuaValue): ByteString | undefined {
-  if (typeof value === 'string') return bytes(value);
-  return typeof value === 'number' ? formatG(value, 14) : undefined;
 }
