@@ -61,12 +61,9 @@ function groupByCause(diagnostics: readonly FileDiagnostic[]): readonly (readonl
       .at(-1)}${text.slice(column - 1).split('\\n')[0]}`;
     return code.trim() || `${file}:${line}:${column}`;
   };
-  const groups = new Map<string, FileDiagnostic[]>();
-  for (const each of diagnostics) {
-    const cause = `${each.severity} ${each.rule} ${each.message} ${NAME_RULES.has(each.rule) ? each.file : codeAt(each)}`;
-    groups.set(cause, [...(groups.get(cause) ?? []), each]);
-  }
-  return [...groups.values()];
+  const causeOf = (each: FileDiagnostic): string =>
+    `${each.severity} ${each.rule} ${each.message} ${NAME_RULES.has(each.rule) ? each.file : codeAt(each)}`;
+  return [...Map.groupBy(diagnostics, causeOf).values()];
 }
 
 function mergeGroup(group: readonly FileDiagnostic[]): FileDiagnostic {

@@ -34,9 +34,7 @@ function createLineFormatter(show: (diagnostic: FileDiagnostic) => string): Form
 
 /** Checkstyle's XML format, which Jenkins, GitLab, reviewdog and others read. */
 function formatCheckstyle(diagnostics: readonly FileDiagnostic[]): string {
-  const files = new Map<string, FileDiagnostic[]>();
-  for (const diagnostic of diagnostics)
-    files.set(diagnostic.file, [...(files.get(diagnostic.file) ?? []), diagnostic]);
+  const files = Map.groupBy(diagnostics, ({ file }) => file);
   const errors = (all: readonly FileDiagnostic[]): string =>
     all
       .map(

@@ -293,8 +293,7 @@ export function resultsOf(
   const results = new Map<string, { readonly place: ScriptLocation; readonly judged: CheckedLine[] }>();
   for (const [script, lines] of scripts)
     for (const place of locate(script).filter(({ firstLine }) => firstLine !== undefined)) {
-      const result = results.get(place.script ?? place.name) ?? { place, judged: [] };
-      results.set(place.script ?? place.name, result);
+      const result = results.getOrInsertComputed(place.script ?? place.name, () => ({ place, judged: [] }));
       result.judged.push(...lines);
     }
   return [...results.values()].map(({ place, judged }) => {

@@ -102,8 +102,7 @@ function followOneRule(entities: readonly Entity[]): boolean {
     calls.every(({ script: { source }, keys }) => {
       const parts = partsByKey.get(keys[0]!);
       const place = `${parts?.before.length} ${parts?.after.length}`;
-      if (!placeByScript.has(source)) placeByScript.set(source, place);
-      return placeByScript.get(source) === place;
+      return placeByScript.getOrInsert(source, place) === place;
     }),
   );
 }

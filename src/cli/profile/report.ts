@@ -149,15 +149,13 @@ function sumByOrigin(costs: readonly LocatedCost[], growth?: Growth): readonly L
     const texts = toText(source).split(LINE_BREAK);
     const rowOf = (line: number): LineRow => {
       const location = formatOrigin(originOf(line));
-      const row = rows.get(location) ?? {
+      return rows.getOrInsertComputed(location, () => ({
         location,
         code: texts[line - 1]?.trim() ?? '',
         ms: 0,
         commandMs: 0,
         largeMs: 0,
-      };
-      rows.set(location, row);
-      return row;
+      }));
     };
     for (const { line, command, ms } of lines) {
       rowOf(line).ms += ms;

@@ -18,13 +18,9 @@ export function coverageOfFiles(
   project: Pick<Project, 'findSourceFiles' | 'scripts' | 'luaFiles'>,
 ): { readonly files: readonly FileCoverage[]; readonly unmatchedScripts: readonly string[] } {
   const files = new Map<string, FileCoverage>();
-  const fileAt = (path: string): FileCoverage => {
-    const file = files.get(path) ?? new FileCoverage(path);
-    files.set(path, file);
-    return file;
-  };
-  const runs = new Map<string, ScriptCoverage[]>();
-  for (const script of scripts) runs.set(script.source, [...(runs.get(script.source) ?? []), script]);
+  const fileAt = (path: string): FileCoverage =>
+    files.getOrInsertComputed(path, () => new FileCoverage(path));
+  const runs = Map.groupBy(scripts, ({ source }) => source);
   const unmatchedScripts = new Set<string>();
   for (const [text, all] of runs) {
     const sent = project.findSourceFiles(text);

@@ -62,9 +62,7 @@ export async function keepFailureAcrossRetries<Result extends { readonly isConcl
 
 function readHistory(test: RunnerTest): TestHistory {
   const historyByTest = (globalState[HISTORIES_KEY] ??= new WeakMap());
-  const history: TestHistory = historyByTest.get(test) ?? { attempt: '', callCount: 0, failures: [] };
-  historyByTest.set(test, history);
-  return history;
+  return historyByTest.getOrInsertComputed(test, () => ({ attempt: '', callCount: 0, failures: [] }));
 }
 
 function countRetries({ invocations, result }: RunnerTest): number {

@@ -46,7 +46,7 @@ export class Project {
     const key = `${loadMethod}\0${dirname(from)}\0${name}`;
     return (
       this.resolveAlias(name, from) ??
-      cached(this.#resolutions, key, () =>
+      this.#resolutions.getOrInsertComputed(key, () =>
         this.#explainFailure(from, () => resolveModule(name, from, loadMethod)),
       )
     );
@@ -55,7 +55,7 @@ export class Project {
   /** Returns the file that `paths` or `baseUrl` maps a specifier to, if there is one. */
   resolveAlias(name: string, from: string): string | undefined {
     if (isPath(name) || isBuiltin(name) || isInstalledFile(from)) return undefined;
-    return cached(this.#aliases, `${from}\0${name}`, () => {
+    return this.#aliases.getOrInsertComputed(`${from}\0${name}`, () => {
       const find = (target: string) => tryOrUndefined(() => resolveModule(target, from, 'require'));
       // A file such as redis.ts must not hide that package from the lab, or from the file itself.
       if (from === this.testFile && find(name) !== undefined) return undefined;
@@ -72,7 +72,7 @@ export class Project {
   /** @throws Error if the file needs esbuild, and that isn't installed or rejects the file */
   read(file: string): ModuleSource {
     if (this.#readFailures.has(file)) throw this.#readFailures.get(file);
-    return cached(this.#sources, file, () => {
+    return this.#sources.getOrInsertComputed(file, () => {
       const { isEsModule, loader } = detectFileKind(file);
       const code = decodeSource(readFileSync(file)).replace(/^#!.*/, '');
       if (loader === undefined) return { code, isEsModule, hasTopLevelAwait: false, metadataImports: [] };
@@ -146,9 +146,4 @@ export function isPath(name: string): boolean {
 
 export function isInstalledFile(file: string): boolean {
   return /[\\/]node_modules[\\/]/.test(file);
-}
-
-function cached<Value>(cache: Map<string, Value>, key: string, compute: () => Value): Value {
-  if (!cache.has(key)) cache.set(key, compute());
-  return cache.get(key) as Value;
 }

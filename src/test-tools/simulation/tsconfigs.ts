@@ -24,9 +24,7 @@ export class Tsconfigs {
   }
 
   #lookUp(directory: string): Lookup {
-    const lookup = this.#lookupsByDirectory.get(directory) ?? readNearest(directory);
-    this.#lookupsByDirectory.set(directory, lookup);
-    return lookup;
+    return this.#lookupsByDirectory.getOrInsertComputed(directory, () => readNearest(directory));
   }
 }
 

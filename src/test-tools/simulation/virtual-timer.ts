@@ -120,8 +120,7 @@ export function createVirtualTimers(world: World, warn: Warn = () => {}): Virtua
   const numbered = new Map<number, VirtualTimeout>();
   const numbers = new Map<VirtualTimeout, number>();
   const assignId = (timer: VirtualTimeout) => {
-    const number = numbers.get(timer) ?? numbers.size + 1;
-    numbers.set(timer, number);
+    const number = numbers.getOrInsert(timer, numbers.size + 1);
     numbered.set(number, timer);
     return number;
   };

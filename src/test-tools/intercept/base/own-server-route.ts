@@ -21,8 +21,7 @@ export function routeToOwnServer(
   router: AddressRouter,
 ): ConnectOverrides | undefined {
   if (router.listensAt(toAddress(options))) return undefined;
-  const used = usedEndpointsByRouter.get(router) ?? new Set();
-  usedEndpointsByRouter.set(router, used);
+  const used = usedEndpointsByRouter.getOrInsertComputed(router, () => new Set());
   const endpoints = listWantedEndpoints(options);
   const claim = (): string | undefined => {
     const endpoint = endpoints.find(isListening);

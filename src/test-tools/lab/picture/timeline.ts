@@ -196,8 +196,7 @@ function drawMessages(model: PictureModel, { lanes }: Layout): string {
     const [above, below] = [placed.top + 1, placed.top + placed.height - 1];
     const [y1, y2] = mark.direction === 'to' ? [above, below] : [below, above];
     const name = `msg c${mark.clientIndex % CLIENT_COLOUR_COUNT}${mark.isLost ? ' lost' : ''}`;
-    const path = paths.get(`${mark.laneIndex} ${name}`) ?? [];
-    paths.set(`${mark.laneIndex} ${name}`, path);
+    const path = paths.getOrInsert(`${mark.laneIndex} ${name}`, []);
     const end = mark.isLost ? (y1 + y2) / 2 : y2;
     path.push(`M${timeToUnits(model, mark.fromUs)} ${y1}L${timeToUnits(model, mark.untilUs)} ${end}`);
   }

@@ -57,10 +57,8 @@ export class TranslationNeeded extends Error {
 const PROJECTS = new WeakMap<CompiledFiles, Map<string, Project>>();
 
 export function openProject(directory: string, compiledFiles: CompiledFiles): Project {
-  const projects = PROJECTS.get(compiledFiles) ?? new Map<string, Project>();
-  const project = projects.get(directory) ?? new Project(directory);
-  PROJECTS.set(compiledFiles, projects.set(directory, project));
-  return project;
+  const projects = PROJECTS.getOrInsertComputed(compiledFiles, () => new Map());
+  return projects.getOrInsertComputed(directory, () => new Project(directory));
 }
 
 export function createProcessModules(machine: Machine, context: ProcessContext): ProcessModules {

@@ -3,7 +3,6 @@
  * all the time, but each can also be the only sign of a bug.
  */
 import { nameOfWrite, type Write } from '../runtime/actor.ts';
-import { groupBy } from '../runtime/multiset.ts';
 import type { Difference } from './difference.ts';
 import { listOutcomeValues, type Outcome } from './outcome.ts';
 import type { SerialMatch, SerialOutcomes } from './serial-outcomes.ts';
@@ -72,7 +71,7 @@ function listReorderedWrites({ actualOutcome, serialOutcome }: SerialMatch): rea
 
 /** Messages have no `stepIndex`, because they are already in order. */
 function groupWritesInOrder({ writes }: Outcome) {
-  return groupBy(
+  return Map.groupBy(
     writes
       .filter(({ kind }) => kind === 'call' || kind === 'message')
       .sort((a, b) => (a.stepIndex ?? -1) - (b.stepIndex ?? -1)),

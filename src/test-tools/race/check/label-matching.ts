@@ -7,7 +7,6 @@
  */
 
 import { createInterner } from '../runtime/interner.ts';
-import { groupBy } from '../runtime/multiset.ts';
 
 const MAX_REFINEMENT_ROUNDS = 8;
 const MAX_BACKTRACKS = 200;
@@ -30,7 +29,7 @@ export interface LabelMatch {
 export function matchLabels(sides: Pair<readonly Item[]>): LabelMatch {
   const [sourceColours, targetColours] = colourLabels(sides);
   const [source, target] = [colourItems(sides[0], sourceColours), colourItems(sides[1], targetColours)];
-  const targetsByShape = groupBy(target, ({ shape }) => shape);
+  const targetsByShape = Map.groupBy(target, ({ shape }) => shape);
   const ordered = orderByConnection(source.filter(({ shape }) => targetsByShape.has(shape)));
   const exact = findExactMapping(ordered, target);
   if (exact !== undefined) return { mapping: exact, isExact: true };
@@ -45,7 +44,7 @@ export function matchLabels(sides: Pair<readonly Item[]>): LabelMatch {
 
 /** Gives each label a number that an exact match must preserve. A label that only occurs in surplus shapes has none. */
 export function colourLabels(sides: Pair<readonly Item[]>): Pair<Colours> {
-  const [ones, others] = sides.map((items) => groupBy(items, ({ shape }) => shape));
+  const [ones, others] = sides.map((items) => Map.groupBy(items, ({ shape }) => shape));
   const isBalanced = ({ shape }: Item) => ones?.get(shape)?.length === others?.get(shape)?.length;
   const balanced = sides.map((items) => items.filter(isBalanced));
   let colours: Pair<Colours> = [new Map(), new Map()];
@@ -58,7 +57,7 @@ export function colourLabels(sides: Pair<readonly Item[]>): Pair<Colours> {
         const number = intern(colour);
         return labels.map((label, at) => ({ label, use: `${number}.${at}` }));
       });
-      const byLabel = [...groupBy(uses, ({ label }) => label)];
+      const byLabel = [...Map.groupBy(uses, ({ label }) => label)];
       return new Map(byLabel.map(([label, own]) => [label, intern(`${own.map(({ use }) => use).sort()}`)]));
     };
     colours = [refine(0), refine(1)];
@@ -79,9 +78,11 @@ function colourItems(items: readonly Item[], colours: Colours): readonly Coloure
 
 /** Starts at the rarest item and follows shared labels, so that a wrong choice fails soon after it was made. */
 function orderByConnection(items: readonly ColouredItem[]): readonly ColouredItem[] {
-  const classes = [...groupBy(items, ({ colour }) => colour).values()].sort((a, b) => a.length - b.length);
+  const classes = [...Map.groupBy(items, ({ colour }) => colour).values()].sort(
+    (a, b) => a.length - b.length,
+  );
   const uses = classes.flat().flatMap((item) => item.labels.map((label) => ({ item, label })));
-  const unvisited = groupBy(uses, ({ label }) => label);
+  const unvisited = Map.groupBy(uses, ({ label }) => label);
   const ordered: ColouredItem[] = [];
   const seen = new Set<ColouredItem>();
   const add = (item: ColouredItem) => {
@@ -101,7 +102,7 @@ function orderByConnection(items: readonly ColouredItem[]): readonly ColouredIte
 
 /** A depth-first search, in which an item is only left out while its shape has a surplus. */
 function findExactMapping(source: readonly ColouredItem[], target: readonly ColouredItem[]) {
-  const targetsByColour = groupBy(target, ({ colour }) => colour);
+  const targetsByColour = Map.groupBy(target, ({ colour }) => colour);
   const surplus = new Map<string, number>();
   const addSurplus = ({ shape }: Item, count: number) =>
     surplus.set(shape, (surplus.get(shape) ?? 0) + count);

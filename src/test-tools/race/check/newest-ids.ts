@@ -4,7 +4,6 @@
  * Renaming an ID there would hide a cursor that has moved backwards. It would also hide a lost update of a counter that happens to
  * keep pace with the sequence.
  */
-import { groupBy } from '../runtime/multiset.ts';
 import { type IdToken, listTokenItems } from './id-tokens.ts';
 import type { Outcome } from './outcome.ts';
 
@@ -29,7 +28,7 @@ export class NewestIds {
   #listTokens(outcome: Outcome, position: string): readonly IdToken[] {
     const tokens =
       this.#tokensByOutcome.get(outcome) ??
-      groupBy(
+      Map.groupBy(
         listTokenItems(outcome, (caller) => caller).flatMap((item) => item.tokens),
         (token) => token.position ?? '',
       );

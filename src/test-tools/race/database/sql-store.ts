@@ -7,10 +7,8 @@ export function createSqlStore(session: SqlSession): DatabaseStore {
   const dialect = DIALECTS[session.kind];
   let known: Catalogue | undefined;
   function* readCatalogue(): QueryGenerator<Catalogue> {
-    const catalogue = new Map<string, readonly Column[]>();
-    for (const column of (yield dialect.columnsSql) as readonly unknown[] as readonly Column[])
-      catalogue.set(column.tbl, [...(catalogue.get(column.tbl) ?? []), column]);
-    return catalogue;
+    const columns = (yield dialect.columnsSql) as readonly unknown[] as readonly Column[];
+    return Map.groupBy(columns, ({ tbl }) => tbl);
   }
   function* readTables(catalogue: Catalogue): QueryGenerator<Tables> {
     const findIds = (table: string) =>

@@ -195,8 +195,7 @@ export class UsedFiles {
   #record(actor: Actor, path: string | undefined, use: Use): void {
     if (path === undefined || OUTPUT_DEVICES.has(path) || path.includes(sep + WRAPPER_PREFIX)) return;
     const add = (key: string, own: Use) => {
-      const file = this.#fileByPath.get(key) ?? { usesByActor: new Map() };
-      this.#fileByPath.set(key, file);
+      const file = this.#fileByPath.getOrInsertComputed(key, () => ({ usesByActor: new Map() }));
       file.usesByActor.set(actor, (file.usesByActor.get(actor) ?? new Set()).add(own));
       return file as UsedFile;
     };

@@ -148,13 +148,12 @@ export class RedisServer {
     for (const key of this.listKeys(argv)) {
       const location = { db: this.engine.core.executor.ctx.db.index, key };
       const exists = this.hasKey(location);
-      const access = this.#accessByKey.get(resourceName(location)) ?? {
+      const access = this.#accessByKey.getOrInsertComputed(resourceName(location), () => ({
         location,
         hasExisted: exists,
         isTested: false,
         mayOverwrite: false,
-      };
-      this.#accessByKey.set(resourceName(location), access);
+      }));
       access.isTested ||= tests && exists === access.hasExisted;
       access.mayOverwrite ||= (command.mask & FLAGS.write) !== 0 && !createsOnlyIfMissing(command, argv);
     }

@@ -24,9 +24,8 @@ export class CallerFailures {
       if (role !== 'client' || callOutcome === undefined || hasCrashed) continue;
       if (!isFailure(callOutcome)) this.#succeededCallers.add(index);
       const isProgrammingError = findProgrammingError(callOutcome) !== undefined || hasInvalidQuery;
-      const known = this.#failureByCaller.get(index) ?? { callOutcome, isProgrammingError };
+      const known = this.#failureByCaller.getOrInsert(index, { callOutcome, isProgrammingError });
       known.isProgrammingError &&= isProgrammingError;
-      this.#failureByCaller.set(index, known);
     }
   }
 

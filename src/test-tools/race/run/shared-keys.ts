@@ -14,9 +14,7 @@ function countSharedKeys({ events }: Trace): number {
   const firstUserByKey = new Map<string, number>();
   const shared = new Set<string>();
   for (const { actor, footprint } of events.filter((event) => event.kind === 'step'))
-    for (const key of [...footprint.reads, ...footprint.potentialWrites]) {
-      if (!firstUserByKey.has(key)) firstUserByKey.set(key, actor.index);
-      if (firstUserByKey.get(key) !== actor.index) shared.add(key);
-    }
+    for (const key of [...footprint.reads, ...footprint.potentialWrites])
+      if (firstUserByKey.getOrInsert(key, actor.index) !== actor.index) shared.add(key);
   return shared.size;
 }

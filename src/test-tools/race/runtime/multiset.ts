@@ -13,14 +13,3 @@ export function subtract<Item>(
     return count <= 0;
   });
 }
-
-export function groupBy<Item>(items: readonly Item[], identify: (item: Item) => string): Map<string, Item[]> {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const name = identify(item);
-    const group = groups.get(name) ?? [];
-    group.push(item);
-    groups.set(name, group);
-  }
-  return groups;
-}

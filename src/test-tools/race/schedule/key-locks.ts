@@ -232,12 +232,10 @@ function provesGate({ isLeftBehind, traits }: Evidence): boolean {
 }
 
 function getEvidence(all: Map<string, Evidence>, id: string): Evidence {
-  const evidence = all.get(id) ?? {
+  return all.getOrInsertComputed(id, () => ({
     callers: new Set(),
     isDeleted: false,
     isLeftBehind: false,
     traits: new Set(),
-  };
-  all.set(id, evidence);
-  return evidence;
+  }));
 }

@@ -30,8 +30,7 @@ export class InterleavingCounter {
     );
     for (const resource of new Set(steps.flatMap(({ footprint }) => [...footprint.writes]))) {
       const lattices = this.#lattices[loss.caller]!;
-      const lattice = lattices.get(resource) ?? new Map();
-      lattices.set(resource, lattice);
+      const lattice = lattices.getOrInsertComputed(resource, () => new Map());
       addPath(
         lattice,
         steps.filter(({ footprint }) => footprint.writes.has(resource)),
@@ -56,8 +55,7 @@ function addPath(lattice: Lattice, steps: readonly Step[]): void {
   const histories = ['', ''];
   let node = START;
   for (const { actor, operations, wasBlocked } of steps) {
-    const successors = lattice.get(node) ?? [new Set(), new Set()];
-    lattice.set(node, successors);
+    const successors = lattice.getOrInsertComputed(node, () => [new Set(), new Set()]);
     histories[actor.index] += `${operations[0]?.name}${wasBlocked ? '!' : ' '}`;
     node = histories.join('|');
     successors[actor.index]!.add(node);

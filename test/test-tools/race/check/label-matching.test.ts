@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Item, matchLabels } from '../../../../src/test-tools/race/check/label-matching.ts';
-import { groupBy, subtract } from '../../../../src/test-tools/race/runtime/multiset.ts';
+import { subtract } from '../../../../src/test-tools/race/runtime/multiset.ts';
 
 const LABELS = ['p', 'q', 'r', 's'];
 const LABEL = fc.constantFrom(...LABELS);
@@ -20,7 +20,7 @@ const rename = (items: readonly Item[], map: (label: string) => string | undefin
 
 /** Whether, for each shape, one side has all items of the other. */
 function agree(ones: readonly Item[], others: readonly Item[]): boolean {
-  const extra = groupBy(subtract(ones, others, show), ({ shape }) => shape);
+  const extra = Map.groupBy(subtract(ones, others, show), ({ shape }) => shape);
   return subtract(others, ones, show).every(({ shape }) => !extra.has(shape));
 }
 

@@ -143,9 +143,7 @@ export class KeyTracker {
   }
 
   #startLifetime(lifetime: MutableKeyLifetime): MutableKeyLifetime {
-    const lifetimes = this.#lifetimesByOwner.get(lifetime.owner) ?? [];
-    this.#lifetimesByOwner.set(lifetime.owner, lifetimes);
-    lifetimes.push(lifetime);
+    this.#lifetimesByOwner.getOrInsert(lifetime.owner, []).push(lifetime);
     this.#openLifetimesOf(lifetime.instance).add(lifetime);
     return lifetime;
   }
