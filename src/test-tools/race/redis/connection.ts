@@ -15,7 +15,7 @@ import type { Argv, RedisServer, Request } from './server.ts';
 import { SessionPeer } from './session-peer.ts';
 
 const HANDSHAKE_COMMANDS = new Set(
-  'hello auth select client info ping command cluster readonly readwrite quit'.split(' '),
+  'hello auth select client info ping command cluster sentinel readonly readwrite quit'.split(' '),
 );
 
 /** Whether a command concerns the connection rather than the data. */

@@ -12,7 +12,7 @@ import { Engine } from '../../../embedded/engine/engine.ts';
 import { optionsFromEnvironment } from '../../../embedded/engine/option/environment.ts';
 import { getNameTable } from '../../../embedded/network/command-names.ts';
 import type { NameTable } from '../../../embedded/wire/name-table.ts';
-import { createStandaloneCommands } from '../../testing/client-commands.ts';
+import { createSentinelCommands } from '../../testing/client-commands.ts';
 import { createClusterCommand } from '../../testing/cluster.ts';
 import type { Servers } from '../../testing/servers.ts';
 import { type Access, Footprint, type Write } from '../runtime/actor.ts';
@@ -114,8 +114,8 @@ export class RedisServer {
     this.#replica = hasReplica ? new RedisServer(runtime) : undefined;
     this.#inspectorSession = this.openSession(SILENT_PEER);
     this.#inspectorSession.resp = 3;
-    // Any credentials are accepted, and cluster clients find a single node.
-    const commands = createStandaloneCommands(core);
+    // Any credentials are accepted, and cluster and Sentinel clients find a single node.
+    const commands = createSentinelCommands(core, SERVER_ADDRESS);
     const cluster = createClusterCommand(SERVER_ADDRESS);
     this.commandTable = getNameTable({ get: (name) => (name === 'cluster' ? cluster : commands.get(name)) });
     // Record keys in `invoke`, because every command passes through it, including those inside transactions and

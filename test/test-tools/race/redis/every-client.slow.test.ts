@@ -72,3 +72,19 @@ describe.each([
 it('@upstash/redis passes an update under a lock', async () => {
   await expectPass(new Upstash({ url: 'http://127.0.0.1:1', token: 'token' }));
 });
+
+it.each(['setup', 'a caller'])("node-redis's Sentinel client can connect in %s", async (place) => {
+  const connect = () => require('redis').createSentinel(group.nodeRedis()).connect();
+  let shared: Untyped;
+  onTestFinished(() => shared?.destroy());
+  const add = async () => {
+    const redis = shared ?? (await connect());
+    await redis.set('n', `${Number(await redis.get('n')) + 1}`);
+    if (redis !== shared) await redis.close();
+  };
+  const setup = async () => {
+    await shared?.destroy();
+    if (place === 'setup') shared = await connect();
+  };
+  await expect(explore({ setup, clients: [add, add] })).rejects.toThrow('Race condition: n is 1');
+});
