@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, Redis } from 'ioredis';
 import { Mutex } from 'redis-semaphore';
 import Redlock5 from 'redlock';
-import { slotOf } from '../../src/client/hash-slot.ts';
+import { slotOf } from '../../src/client/transport/key-slot.ts';
 import { startCluster } from '../../test/support/redis/redis-cluster.ts';
 import { RedisProcess } from '../../test/support/redis/redis-process.ts';
 import { askSentinel, MASTER_NAME, startSentinelSetup } from '../../test/support/redis/redis-sentinel.ts';

@@ -20,6 +20,11 @@ export function isRangeError(value: unknown): value is RangeError {
   return value instanceof RangeError || (isError(value) && value.name === 'RangeError');
 }
 
+/** Converts any thrown value to an Error. */
+export function toError(thrown: unknown): Error {
+  return isError(thrown) ? thrown : new Error(String(thrown));
+}
+
 /** Returns undefined if `work` throws. Use it only where the cause can't matter. */
 export function tryOrUndefined<Result>(work: () => Result): Result | undefined {
   try {

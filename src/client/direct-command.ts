@@ -59,21 +59,14 @@ async function probeCommands(open: OpenProbeConnection, commands: Commands): Pro
   const closing = new AbortController();
   try {
     // A client that is closed while it connects may never settle.
-    await Promise.race([
-      whenAborted(AbortSignal.timeout(PROBE_TIMEOUT_MS)),
-      tryCommands(open, commands, closing.signal),
-    ]);
+    const trial = connect(open, closing.signal).then((connection) => tryCommands(connection, commands));
+    await Promise.race([whenAborted(AbortSignal.timeout(PROBE_TIMEOUT_MS)), trial]);
   } finally {
     closing.abort();
   }
 }
 
-async function tryCommands(
-  open: OpenProbeConnection,
-  commands: Commands,
-  signal: AbortSignal,
-): Promise<void> {
-  const connection = await connect(open, signal);
+async function tryCommands(connection: ProbeConnection | undefined, commands: Commands): Promise<void> {
   // An error reply, as from an ACL, does no harm.
   await Promise.allSettled([...commands, ['PING']].map((command) => connection?.send(command)));
   if (connection?.isOpen() === false)

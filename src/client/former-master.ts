@@ -1,7 +1,9 @@
 /** Reaches the master that a Sentinel client has left, which other clients may still be using (see lua/locks/retire.lua). */
+
 import type { InternalInstance } from './internal-instance.ts';
 import { fetchServerKeys } from './server-key.ts';
 import { type OpenConnection, sendOnNewConnection } from './server-probe.ts';
+import { toRawCommand } from './transport/raw.ts';
 import type { Transport } from './transport/sender.ts';
 
 export interface Master {
@@ -32,10 +34,6 @@ export function createEvaluateOnFormerMaster(
     if (former === undefined || former.address === current.address) return;
     // The new connection bypasses the client's key prefix and its wrapper.
     const serverKeys = await fetchServerKeys(transport, keys);
-    await sendOnNewConnection(
-      former.open,
-      ['EVAL', source, String(keys.length), ...serverKeys, ...args],
-      world,
-    );
+    await sendOnNewConnection(former.open, toRawCommand('EVAL', source, { keys: serverKeys, args }), world);
   };
 }

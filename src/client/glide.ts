@@ -5,10 +5,9 @@
  * they count its reply. So each lock script also returns the identity of the server that ran it, and a new identity is
  * reported as a reconnect. A standalone client doesn't resend commands, and a cluster client does so like ioredis's.
  */
-import { createHash } from 'node:crypto';
+
 import { createServerQueries } from './appendfsync.ts';
 import { connectionWatchOf } from './connection-watch.ts';
-import type { Script } from './instance.ts';
 import type { InternalInstance } from './internal-instance.ts';
 import { MismatchedReply } from './mismatched-reply.ts';
 import {
@@ -20,6 +19,8 @@ import {
 } from './native-client.ts';
 import { REPLACE_CLIENT } from './remedies.ts';
 import { replaceConnection } from './transport/connection.ts';
+import type { Script } from './transport/script.ts';
+import { createScript } from './transport/script.ts';
 import { createEvaluate } from './transport/sender.ts';
 import { hasLibraryMethod } from './transport/stock-method.ts';
 
@@ -74,7 +75,7 @@ export function glideInstance(client: GlideClient, name: string): InternalInstan
 function withIdentity({ name, source }: Script): Script {
   const wrapped = `${source.replace(/^(#!.*\n)?/, '$1local reply=(function() ')}
 end)() ${IDENTIFY_LUA} return {id('server','run_id')..id('replication','master_replid'),reply}`;
-  return { name, source: wrapped, sha1: createHash('sha1').update(wrapped).digest('hex') };
+  return createScript(name, wrapped);
 }
 
 /** Identifies the connection instead, for a server that scripts can't identify. It is at least as new as the script's. */

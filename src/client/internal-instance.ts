@@ -1,7 +1,8 @@
 /** The members with which tidelock's own adapters tell the locks more about a client. The locks also work without each of them. */
 import type { World } from '../base/world.ts';
-import type { Instance, Script } from './instance.ts';
+import type { Instance } from './instance.ts';
 import type { Remedies } from './remedies.ts';
+import type { Script } from './transport/script.ts';
 
 /** The ways in which a client makes locks weaker: it doesn't report its reconnects, or it picks between independent servers. */
 export type ClientWeakness = 'hidden-reconnects' | 'several-databases';

@@ -4,9 +4,11 @@
  * The probe has its own connection. Failed attempts on the user's client would count towards its limit on retries,
  * and make it reject the application's commands sooner.
  */
+
 import { whenAborted } from '../base/event-loop.ts';
 import type { World } from '../base/world.ts';
 import type { ConnectionWatch } from './connection-watch.ts';
+import type { InternalInstance } from './internal-instance.ts';
 
 /** However many Redlock objects use a client, it has one probe at a time, and they start at least this far apart. */
 export const MIN_PROBE_INTERVAL_MS = 100;
@@ -29,11 +31,7 @@ export interface ProbedClient {
 }
 
 /** The methods of `Instance` that concern probes. */
-export interface ProbeMethods {
-  isReconnecting(): boolean;
-  lastFailedProbeAtMs(): number;
-  probeServer(world: World, signal?: AbortSignal): void;
-}
+export type ProbeMethods = Pick<InternalInstance, 'isReconnecting' | 'lastFailedProbeAtMs' | 'probeServer'>;
 
 /** The probe that all Redlock objects on one client share. It is created in the first outage. */
 const probesByWatch = new WeakMap<ConnectionWatch, ServerProbe>();
@@ -74,7 +72,9 @@ class ServerProbe {
     if (this.#isRunning || Math.abs(nowMs - this.#startedAtMs) < intervalMs) return;
     this.#isRunning = true;
     this.#startedAtMs = nowMs;
-    const isReachable = await answersPing(client.open, world, signal);
+    // An error reply, such as LOADING, counts as a failure. The user's client reports the errors of the outage.
+    const [ping] = await Promise.allSettled([sendOnNewConnection(client.open, ['PING'], world, signal)]);
+    const isReachable = ping.status === 'fulfilled';
     this.#isRunning = false;
     // A cancelled probe says nothing about the server.
     if (signal?.aborted) return;
@@ -85,14 +85,6 @@ class ServerProbe {
     this.#watch.lastError = undefined;
     client.reconnectNow?.();
   }
-}
-
-/** An error reply, such as LOADING, counts as a failure. The user's client reports the errors of the outage. */
-function answersPing(open: OpenConnection, world: World, signal?: AbortSignal): Promise<boolean> {
-  return sendOnNewConnection(open, ['PING'], world, signal).then(
-    () => true,
-    () => false,
-  );
 }
 
 /** Opens a connection for one command, and closes it after the reply, after a timeout, or when the signal aborts. */

@@ -34,7 +34,7 @@ export interface SubscriptionSource {
   /** Returns the channel's name on the server. Clients add their key prefix to keys, but not to channels. */
   resolveChannelName(channel: string): Promise<string>;
   /** Returns the server that owns a channel. Only a cluster has more than one. */
-  serverOfChannel(channel: string): string;
+  serverOfChannel?(channel: string): string;
   /** Opens a connection to the server of this channel. */
   open(channel: string, owner: ConnectionOwner): Promise<SubscribedConnection>;
 }
@@ -125,7 +125,7 @@ class Subscriber {
     clock: Clock,
   ): Promise<Unsubscribe> {
     const name = await owner.source.resolveChannelName(channel);
-    const server = owner.source.serverOfChannel(name);
+    const server = owner.source.serverOfChannel?.(name) ?? '';
     const connection =
       this.#connections.get(server) ??
       this.#connect(server, (events) => owner.source.open(name, events), clock);

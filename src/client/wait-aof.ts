@@ -3,7 +3,7 @@
  * server tracks writes per connection, so on a new connection WAITAOF would return immediately. The call therefore
  * fails if the connection was lost in between, and also if the server is known to reply before its fsync.
  */
-import { isError } from '../base/error.ts';
+import { isError, toError } from '../base/error.ts';
 import { parseConfigReply } from './appendfsync.ts';
 import type { Send } from './direct-command.ts';
 import type { Instance } from './instance.ts';
@@ -78,7 +78,8 @@ async function waitAof({ send }: AofConnection, timeoutMs: number): Promise<unkn
   try {
     return await send(['WAITAOF', WAITAOF_NUMLOCAL, WAITAOF_NUMREPLICAS, String(Math.ceil(timeoutMs))]);
   } catch (error) {
-    throw explainWaitAofError(error);
+    if (!isError(error) || !/^ERR unknown command/i.test(error.message)) throw error;
+    throw new Error('waitForDisk requires WAITAOF, which was added in Redis 7.2', { cause: error });
   }
 }
 
@@ -95,13 +96,8 @@ async function checkWaitAofIsReliable({ send }: AofConnection): Promise<Error | 
       `with appendfsync ${policy}, this server replies to WAITAOF before the write is on disk: set appendfsync to always`,
     );
   } catch (cause) {
-    const reason = isError(cause) ? cause.message : String(cause);
-    return new Error(
-      `cannot check whether this server waits for its fsync, which requires INFO and CONFIG GET: ${reason}`,
-      {
-        cause,
-      },
-    );
+    const message = `cannot check whether this server waits for its fsync, which requires INFO and CONFIG GET: ${toError(cause).message}`;
+    return new Error(message, { cause });
   }
 }
 
@@ -110,17 +106,11 @@ async function checkWaitAofIsReliable({ send }: AofConnection): Promise<Error | 
  * doesn't, and Redis 8.0 does again. tidelock's own engine reports version 7.0, and waits.
  */
 function waitAofWaitsForFsync(info: string): boolean {
-  const [major = 0, minor = 0] =
-    parseServerVersion(info, 'valkey') ?? parseServerVersion(info, 'redis') ?? [];
-  const isValkey = parseServerVersion(info, 'valkey') !== undefined;
-  return (major === 7 && minor <= 2) || (major >= 8 && !isValkey);
+  const valkey = parseServerVersion(info, 'valkey');
+  const [major = 0, minor = 0] = valkey ?? parseServerVersion(info, 'redis') ?? [];
+  return (major === 7 && minor <= 2) || (major >= 8 && valkey === undefined);
 }
 
 function parseServerVersion(info: string, server: 'redis' | 'valkey'): readonly number[] | undefined {
   return new RegExp(`^${server}_version:(\\d+)\\.(\\d+)`, 'm').exec(info)?.slice(1).map(Number);
-}
-
-function explainWaitAofError(error: unknown): unknown {
-  if (!isError(error) || !/^ERR unknown command/i.test(error.message)) return error;
-  return new Error('waitForDisk requires WAITAOF, which was added in Redis 7.2', { cause: error });
 }

@@ -5,8 +5,8 @@
 import { pathToFileURL } from 'node:url';
 import { beforeAll, expect, it } from 'vitest';
 import { toInstance } from '../../src/client/lock/to-instance.ts';
+import { createScript } from '../../src/client/transport/script.ts';
 import type { Engine } from '../../src/embedded/engine/engine.ts';
-import { createScript } from '../../src/locks/redlock/script/scripts.ts';
 import { Redlock } from '../../src/redlock.ts';
 import { instanceContract } from '../locks/contract/instance.ts';
 import { buildCommandLine } from '../support/cli/command-line.ts';

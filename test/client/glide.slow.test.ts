@@ -1,7 +1,7 @@
 /** Locks, fences and typed scripts on Valkey GLIDE, with real servers. test/locks/redlock/setups adds failovers. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { toInstance } from '../../src/client/lock/to-instance.ts';
-import { createScript } from '../../src/locks/redlock/script/scripts.ts';
+import { createScript } from '../../src/client/transport/script.ts';
 import { Redlock, redisFence, StaleToken } from '../../src/redlock.ts';
 import { defineLibrary, defineScript } from '../../src/scripts.ts';
 import { instanceContract } from '../locks/contract/instance.ts';

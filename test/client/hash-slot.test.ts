@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { slotOf } from '../../src/client/hash-slot.ts';
+import { slotOf } from '../../src/client/transport/key-slot.ts';
 
 describe('the hash slot of a key', () => {
   it.each([

@@ -1,7 +1,7 @@
 /** node-redis's Sentinel clients resend a command after a lost connection, and up to version 6.0 they don't report that loss. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { toInstance } from '../../src/client/lock/to-instance.ts';
-import { createScript } from '../../src/locks/redlock/script/scripts.ts';
+import { createScript } from '../../src/client/transport/script.ts';
 import { findOnPath } from '../support/installed.ts';
 import { RedisProcess } from '../support/redis/redis-process.ts';
 import { type Sentinel, startSentinel } from '../support/redis/redis-sentinel.ts';

@@ -1,6 +1,6 @@
 /** The deployments of the failover benchmark, and the faults that each can have. Failures are detected after about 2 s. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { slotOf } from '../../../src/client/hash-slot.ts';
+import { slotOf } from '../../../src/client/transport/key-slot.ts';
 import { startCluster } from '../../../test/support/redis/redis-cluster.ts';
 import { RedisProcess } from '../../../test/support/redis/redis-process.ts';
 import { askSentinel, MASTER_NAME, startSentinelSetup } from '../../../test/support/redis/redis-sentinel.ts';

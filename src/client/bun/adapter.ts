@@ -55,7 +55,6 @@ export function bunInstance(client: BunClient, name: string): InternalInstance {
 function subscriptionSourceOf(client: BunClient): SubscriptionSource {
   return {
     resolveChannelName: async (channel) => channel,
-    serverOfChannel: () => '',
     open: async (_, { signal, onLost, onMessage }) => {
       const duplicate = await openDuplicate(client, signal, () => onLost());
       // Even a closed client keeps the process alive while it has subscriptions.

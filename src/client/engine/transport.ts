@@ -1,6 +1,7 @@
 /** Runs scripts and functions on an embedded engine. */
-import type { Script } from '../instance.ts';
+
 import { stringsToBuffers, toRawCommand } from '../transport/raw.ts';
+import type { Script } from '../transport/script.ts';
 import { type Operands, ScriptCall, type ScriptCommand, type Transport } from '../transport/sender.ts';
 import type { EmbeddedEngine } from './embedded-engine.ts';
 

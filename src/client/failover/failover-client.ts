@@ -4,7 +4,7 @@
  *
  * To the locks, each switch is a reconnect of a client that rejects its unanswered requests. Those may still reach a server.
  */
-import { isError } from '../../base/error.ts';
+import { toError } from '../../base/error.ts';
 import { whenAborted } from '../../base/event-loop.ts';
 import { RealWorld, type Timer, type World } from '../../base/world.ts';
 import type { InternalInstance } from '../internal-instance.ts';
@@ -185,7 +185,7 @@ class Failover {
       const instance = await opening;
       if (isNeeded() && !closing.signal.aborted) this.#adopt({ instance, closing });
     } catch (error) {
-      if (isNeeded()) this.#reportFailure(isError(error) ? error.message : String(error));
+      if (isNeeded()) this.#reportFailure(toError(error).message);
     }
     timer.cancel();
     if (this.route.closing !== closing) closing.abort();

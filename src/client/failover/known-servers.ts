@@ -5,10 +5,11 @@
  * same value has the same database and key prefix, and its server has this one's data. A different run ID then shows that it is
  * another server. An address that balances over unrelated masters fails the first test, and a server that is only slow the second.
  */
-import { createHash } from 'node:crypto';
+
 import type { World } from '../../base/world.ts';
 import type { InternalInstance } from '../internal-instance.ts';
 import { MismatchedReply } from '../mismatched-reply.ts';
+import { createScript } from '../transport/script.ts';
 
 /** ARGV[1] is repeated. If there is an ARGV[2], the key is the origin key, and a master stores that value unless it is empty. */
 const IDENTIFY_LUA = `local function read(section, name)
@@ -20,12 +21,7 @@ if origin == false and ARGV[2] ~= '' and role == 'master' then
   origin = redis.call('SET', KEYS[1], ARGV[2]) and ARGV[2]
 end
 return table.concat({ ARGV[1], read('server', 'run_id'), role, origin or '' }, ' ')`;
-const IDENTIFY = {
-  name: 'origin',
-  source: IDENTIFY_LUA,
-  sha1: createHash('sha1').update(IDENTIFY_LUA).digest('hex'),
-  startsWithEval: true,
-} as const;
+const IDENTIFY = { ...createScript('origin', IDENTIFY_LUA), startsWithEval: true } as const;
 const NEVER_ABORTED = new AbortController().signal;
 /** The origin key is read again this often, because it may have been evicted or flushed. */
 const REFRESH_MS = 10_000;

@@ -3,22 +3,37 @@
  * including Sentinel and Cluster, iovalkey, and any other object with the same `eval` and `evalsha` methods.
  */
 
+import { createServerQueries } from '../appendfsync.ts';
 import { nameCluster } from '../cluster-name.ts';
+import type { Send } from '../direct-command.ts';
+import { guardDirectCommands } from '../direct-command.ts';
 import { createEvaluateOnFormerMaster, type Master } from '../former-master.ts';
 import type { InternalInstance, ServerLocation } from '../internal-instance.ts';
 import { IOREDIS_REMEDIES, REPLACE_CLIENT } from '../remedies.ts';
+import { probeMethodsOf } from '../server-probe.ts';
 import { subscriptionMethodsOf } from '../subscriber.ts';
 import { rejectCallbackClient } from '../transport/callback-client.ts';
 import { hasMethod } from '../transport/has-method.ts';
 import { createEvaluate } from '../transport/sender.ts';
+import { addSharedListener } from '../transport/shared-listener.ts';
 import { hasLibraryMethod } from '../transport/stock-method.ts';
 import { findBoundClient } from '../transport/wrapper.ts';
+import { createEvaluateOnDisk, withSingleConnection } from '../wait-aof.ts';
+import { databaseMethodsOf } from './database.ts';
+import { createIoredisHandoffCounter } from './handoff.ts';
 import { firstStartupNodeOf, selectedDatabaseOf, serverAddressOf } from './internals.ts';
-import { isClosed, OfflineRequests, watchOf } from './outage.ts';
-import { type SingleClient, singleServerMethodsOf } from './single-server.ts';
-import { clusterSubscriptionSource, type IoredisCluster, openProbeConnection } from './subscription.ts';
-import { ioredisTransport } from './transport.ts';
-import { createMethodChecks } from './wrapper.ts';
+import type { ReconnectingClient } from './outage.ts';
+import { isClosed, isReconnecting, OfflineRequests, reconnectNow, watchOf } from './outage.ts';
+import type { DuplicableClient } from './subscription.ts';
+import {
+  clusterSubscriptionSource,
+  type IoredisCluster,
+  openProbeConnection,
+  singleSubscriptionSource,
+} from './subscription.ts';
+import type { CallingClient } from './transport.ts';
+import { callOnIoredis, ioredisTransport } from './transport.ts';
+import { createMethodChecks, identityOf } from './wrapper.ts';
 
 /** A client with the `eval` and `evalsha` methods of ioredis, such as ioredis itself or iovalkey. */
 export interface EvalClient {
@@ -27,34 +42,29 @@ export interface EvalClient {
 }
 
 /** The additional members of a real ioredis client. */
-type IoredisClient = EvalClient &
-  SingleClient & {
-    readonly isCluster?: boolean;
-    readonly options?: IoredisOptions;
-    /** A cluster's clients for its nodes. */
-    nodes?(): readonly IoredisClient[];
-  };
+interface IoredisClient extends EvalClient, CallingClient, DuplicableClient, ReconnectingClient {
+  readonly isCluster?: boolean;
+  readonly options?: IoredisOptions;
+  /** A cluster's clients for its nodes. */
+  nodes?(): readonly IoredisClient[];
+}
 
 interface IoredisOptions {
   readonly host?: string;
   readonly port?: number;
   readonly path?: string;
   readonly name?: string | null;
-  readonly sentinels?: readonly SentinelAddress[] | null;
+  readonly sentinels?: readonly { readonly host?: string }[] | null;
   readonly enableTLSForSentinelMode?: boolean;
   readonly tls?: unknown;
   readonly db?: number;
   readonly keyPrefix?: string;
   readonly Connector?: unknown;
+  readonly enableAutoPipelining?: boolean;
   readonly enableOfflineQueue?: boolean;
   readonly commandTimeout?: number;
   /** A cluster's options for its nodes. */
   readonly redisOptions?: IoredisOptions;
-}
-
-interface SentinelAddress {
-  readonly host?: string;
-  readonly port?: number;
 }
 
 /** @throws TypeError for a client that only supports callbacks */
@@ -114,6 +124,34 @@ function findMaster(client: IoredisClient): Master | undefined {
   return {
     address: `${address.host}:${address.port}`,
     open: (signal) => openProbeConnection(client, signal, overrides),
+  };
+}
+
+/** The client of one server, which may be found through Sentinel. */
+function singleServerMethodsOf(client: IoredisClient): Omit<InternalInstance, 'name'> {
+  const watched = findBoundClient(client);
+  const watch = watchOf(client);
+  const offlineRequests = new OfflineRequests(watched);
+  const open = (signal: AbortSignal) => openProbeConnection(client, signal);
+  const evaluate = offlineRequests.track(createEvaluate(ioredisTransport(client, true)));
+  const call: Send = offlineRequests.track((command) => callOnIoredis(client, command));
+  const send = guardDirectCommands(identityOf(client), call, open);
+  return {
+    evaluate,
+    withdrawRequests: (reason) => offlineRequests.withdraw(reason),
+    evaluateOnDisk: createEvaluateOnDisk({
+      withConnection: withSingleConnection({ evaluate, send }),
+      onLost: (callback) => addSharedListener(watched, 'close', callback),
+      countHandoffs: createIoredisHandoffCounter(watched),
+    }),
+    ...createServerQueries(send),
+    ...databaseMethodsOf(watched, call, open),
+    ...probeMethodsOf(watch, {
+      isReconnecting: () => isReconnecting(watched, watch),
+      open,
+      reconnectNow: () => reconnectNow(watched),
+    }),
+    ...subscriptionMethodsOf(watch, singleSubscriptionSource(client)),
   };
 }
 

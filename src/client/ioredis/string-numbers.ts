@@ -5,14 +5,14 @@
  */
 import type { DecodingOption } from '../transport/sender.ts';
 
-interface Options {
+export interface ReplyOptions {
   readonly stringNumbers?: boolean;
   readonly replyMapping?: string;
 }
 
 const INTEGER_LIMIT = 2 ** 63;
 
-export function findStringNumbers(options: Options | undefined): DecodingOption | undefined {
+export function findStringNumbers(options: ReplyOptions | undefined): DecodingOption | undefined {
   if (!options?.stringNumbers) return undefined;
   return {
     restoreString: (text, wantsBuffers) => {

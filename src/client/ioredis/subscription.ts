@@ -4,7 +4,6 @@
  */
 
 import type { ProbeConnection } from '../direct-command.ts';
-import { slotOf } from '../hash-slot.ts';
 import { fetchServerKey } from '../server-key.ts';
 import {
   type ConnectionOwner,
@@ -14,6 +13,7 @@ import {
   type SubscriptionSource,
   withShardedFallback,
 } from '../subscriber.ts';
+import { slotOf } from '../transport/key-slot.ts';
 import { supportsShardedPubSub } from './internals.ts';
 import { ioredisTransport } from './transport.ts';
 import { createMethodChecks } from './wrapper.ts';
@@ -72,22 +72,19 @@ const DUPLICATE_CLIENT_OPTIONS = {
   socketTimeout: undefined,
 };
 
-const DEFAULT_SERVER_KEY = '';
-
 export function singleSubscriptionSource(client: DuplicableClient): SubscriptionSource {
   return {
     // A wrapper may rewrite keys, from which the scripts derive their channels.
     resolveChannelName: createMethodChecks(client).isForwarded('EVAL')
       ? async (channel) => (client.options?.keyPrefix ?? '') + channel
       : createChannelPrefixer((key) => fetchServerKey(ioredisTransport(client), key)),
-    serverOfChannel: () => DEFAULT_SERVER_KEY,
     open: (_, owner) => openSubscriberConnection(client, owner, false),
   };
 }
 
 /** Subscribes at the master of the channel's slot, because sharded pub/sub messages are delivered within that shard. */
 export function clusterSubscriptionSource(cluster: IoredisCluster): SubscriptionSource {
-  const serverOfChannel = (channel: string) => cluster.slots?.[slotOf(channel)]?.[0] ?? DEFAULT_SERVER_KEY;
+  const serverOfChannel = (channel: string) => cluster.slots?.[slotOf(channel)]?.[0] ?? '';
   return {
     resolveChannelName: createChannelPrefixer((key) => fetchServerKey(ioredisTransport(cluster), key)),
     serverOfChannel,

@@ -3,21 +3,20 @@
 import { SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import { type Connection, currentConnection } from '../transport/connection.ts';
 import { hasMethod } from '../transport/has-method.ts';
-import { slotOfPrefixedKey } from '../transport/key-slot.ts';
+import { slotOf } from '../transport/key-slot.ts';
 import { BUFFERS_UNSUPPORTED } from '../transport/raw.ts';
 import type { Operand, Operands, Transport } from '../transport/sender.ts';
 import { evalshaFactoryFor } from './evalsha-command.ts';
 import { type CommandOptions, commandClassOf, createPipelinedSend, findNodeClient } from './internals.ts';
+import type { ReplyOptions } from './string-numbers.ts';
 import { findStringNumbers } from './string-numbers.ts';
 import { createMethodChecks, identityOf } from './wrapper.ts';
 
-interface Options {
+interface Options extends ReplyOptions {
   readonly keyPrefix?: string;
   readonly enableAutoPipelining?: boolean;
   readonly autoPipeliningIgnoredCommands?: readonly string[];
   readonly showFriendlyErrorStack?: boolean;
-  readonly stringNumbers?: boolean;
-  readonly replyMapping?: string;
   /** A cluster's options for its nodes. */
   readonly redisOptions?: Options;
 }
@@ -86,7 +85,7 @@ function connectionOf(client: Ioredis, key: Operand | undefined): Connection {
 }
 
 function nodesOf(cluster: Ioredis, key: Operand): readonly string[] | undefined {
-  return cluster.slots?.[slotOfPrefixedKey(key, cluster.options?.keyPrefix)];
+  return cluster.slots?.[slotOf(key, cluster.options?.keyPrefix)];
 }
 
 /** Sends a command at once, even with auto-pipelining, where `call` in ioredis 5.0 loses the command's name. */

@@ -33,8 +33,8 @@ export function followSwaps(identify: () => object, adapt: () => InternalInstanc
     connectionError: () => follower.instance.connectionError?.() && follower.current().connectionError?.(),
     isReconnecting: () =>
       follower.instance.isReconnecting?.() === true && follower.current().isReconnecting?.() === true,
-    onReconnect: (listener) => follower.onReconnect(listener),
-    onClosed: (listener) => follower.onClosed(listener),
+    onReconnect: (listener) => void follower.reconnectListeners.push(listener),
+    onClosed: (listener) => void follower.closeListeners.push(listener),
     lastDisconnectAtMs: (world) => follower.lastDisconnectAtMs(world),
     // These don't look for a swap, because that would make a lazy wrapper open a new client during a shutdown.
     close: async () => void (await Promise.all([...inUse].map((each) => each.close?.()))),
@@ -48,12 +48,12 @@ class SwapFollower {
   instance: InternalInstance;
   /** The instances that may have subscriptions and requests. */
   readonly inUse = new Set<InternalInstance>();
+  readonly reconnectListeners: (() => void)[] = [];
+  readonly closeListeners: (() => void)[] = [];
   readonly #identify: () => object;
   readonly #adapt: () => InternalInstance;
   readonly #instancesByIdentity = new WeakMap<object, InternalInstance>();
   readonly #returnLimit = new ReconnectLimit();
-  readonly #reconnectListeners: (() => void)[] = [];
-  readonly #closeListeners: (() => void)[] = [];
   #identity: object;
   /** How far the last swap has got: the locks haven't been told, have been told, or have also received a reply since. */
   #swap: 'unreported' | 'reported' | 'answered' = 'answered';
@@ -61,11 +61,11 @@ class SwapFollower {
   #swappedAtMs: number | undefined;
   /** Stored in a field, because the instances only hold their listeners weakly. */
   readonly #onReconnect = () => {
-    for (const listener of this.#reconnectListeners) listener();
+    for (const listener of this.reconnectListeners) listener();
   };
   /** The locks react by asking whether the client is closed, which may open the next one. */
   readonly #onClosed = () => {
-    if (this.#swap !== 'unreported') for (const listener of this.#closeListeners) listener();
+    if (this.#swap !== 'unreported') for (const listener of this.closeListeners) listener();
   };
 
   constructor(identify: () => object, adapt: () => InternalInstance) {
@@ -98,14 +98,6 @@ class SwapFollower {
       if (mustReport) this.#onReconnect();
       return value;
     });
-  }
-
-  onReconnect(listener: () => void): void {
-    this.#reconnectListeners.push(listener);
-  }
-
-  onClosed(listener: () => void): void {
-    this.#closeListeners.push(listener);
   }
 
   lastDisconnectAtMs(world: World): number | undefined {

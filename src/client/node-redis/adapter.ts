@@ -9,8 +9,7 @@ import type { Send } from '../direct-command.ts';
 import { createEvaluateOnFormerMaster } from '../former-master.ts';
 import type { InternalInstance } from '../internal-instance.ts';
 import { NODE_REDIS_REMEDIES, REPLACE_CLIENT } from '../remedies.ts';
-import { fetchServerKey } from '../server-key.ts';
-import { createChannelPrefixer, subscriptionMethodsOf } from '../subscriber.ts';
+import { subscriptionMethodsOf } from '../subscriber.ts';
 import { hasMethod } from '../transport/has-method.ts';
 import { rawTransport } from '../transport/raw.ts';
 import { createEvaluate, type Transport } from '../transport/sender.ts';
@@ -129,7 +128,7 @@ function plainInstance(client: PlainClient, name: string, unwritten: UnwrittenRe
     evaluateOnDisk: evaluateOnDiskOf(client, transport, send),
     ...createServerQueries(createSend(client, send)),
     ...nodeRedisProbeMethodsOf(client, (signal) => openProbeConnection(client, signal)),
-    ...subscriptionMethodsOf(watchOf(client), singleSubscriptionSource(client, channelPrefixerOf(transport))),
+    ...subscriptionMethodsOf(watchOf(client), singleSubscriptionSource(client, transport)),
   };
 }
 
@@ -195,15 +194,13 @@ function sentinelInstance(
 
 function clusterInstance(cluster: Cluster, name: string, unwritten: UnwrittenRequests): InternalInstance {
   const transport = withdrawableTransport(cluster, unwritten);
-  // Version 4 has no key prefix, so a channel's name on the server is the name that it is given.
-  const nameOf = isVersion4(cluster) ? async (channel: string) => channel : channelPrefixerOf(transport);
   const [root] = optionsOf(cluster)?.rootNodes ?? [];
   return {
     name: nameCluster(root?.url ?? root?.socket) ?? name,
     isCluster: true,
     host: () => cluster.masters?.[0]?.host,
     evaluate: createEvaluate(transport),
-    ...subscriptionMethodsOf(watchOf(cluster), clusterSubscriptionSource(cluster, nameOf)),
+    ...subscriptionMethodsOf(watchOf(cluster), clusterSubscriptionSource(cluster, transport)),
   };
 }
 
@@ -213,15 +210,8 @@ function borrowingMethodsOf(owner: NodeRedisClient, transport: Transport): Parti
     evaluateOnDisk: borrowingEvaluateOnDisk(owner, transport),
     syncedRun: () =>
       withSingleClient(owner, (client: PlainClient) => fetchRunIdIfFsyncAlways(createSend(client))),
-    ...subscriptionMethodsOf(
-      watchOf(owner),
-      borrowingSubscriptionSource(owner, channelPrefixerOf(transport)),
-    ),
+    ...subscriptionMethodsOf(watchOf(owner), borrowingSubscriptionSource(owner, transport)),
   };
-}
-
-function channelPrefixerOf(transport: Transport): (channel: string) => Promise<string> {
-  return createChannelPrefixer((key) => fetchServerKey(transport, key));
 }
 
 /** Recognises the result of `legacy()`, which has upper-case command methods but isn't an event emitter. */

@@ -2,17 +2,21 @@
  * Opens subscriber connections with node-redis. Each is a duplicate of the user's client, connected to the server that
  * owns the channel. The trial connection of direct-command.ts is opened the same way.
  */
+
 import type { ProbeConnection } from '../direct-command.ts';
-import { slotOf } from '../hash-slot.ts';
+import { fetchServerKey } from '../server-key.ts';
 import {
   type ConnectionOwner,
   closeOnAbort,
+  createChannelPrefixer,
   type SubscribedConnection,
   type SubscriptionSource,
   withShardedFallback,
 } from '../subscriber.ts';
+import { slotOf } from '../transport/key-slot.ts';
+import type { Transport } from '../transport/sender.ts';
 import { withSingleClient } from './internals.ts';
-import { isSentinel } from './kind.ts';
+import { isSentinel, isVersion4 } from './kind.ts';
 
 type OnMessage = (message: string, channel: string) => void;
 
@@ -70,16 +74,9 @@ const DUPLICATE_CLIENT_OPTIONS = {
 
 const NO_RECONNECT_ERROR = new Error('the client must not renew a lost subscription');
 
-type ResolveChannelName = SubscriptionSource['resolveChannelName'];
-const DEFAULT_SERVER_KEY = '';
-
-export function singleSubscriptionSource(
-  client: SingleClient,
-  resolveChannelName: ResolveChannelName,
-): SubscriptionSource {
+export function singleSubscriptionSource(client: SingleClient, transport: Transport): SubscriptionSource {
   return {
-    resolveChannelName,
-    serverOfChannel: () => DEFAULT_SERVER_KEY,
+    resolveChannelName: channelPrefixerOf(transport),
     open: (_, owner) => openSubscriberConnection(duplicateUntilAborted(client, owner.signal), owner, false),
   };
 }
@@ -88,13 +85,9 @@ export function singleSubscriptionSource(
  * Subscribes through a duplicate of one of the connections of a pool or a Sentinel client. A duplicate of the Sentinel client
  * itself would keep its connections if it were closed while it connects.
  */
-export function borrowingSubscriptionSource(
-  lender: object,
-  resolveChannelName: ResolveChannelName,
-): SubscriptionSource {
+export function borrowingSubscriptionSource(lender: object, transport: Transport): SubscriptionSource {
   return {
-    resolveChannelName,
-    serverOfChannel: () => DEFAULT_SERVER_KEY,
+    resolveChannelName: channelPrefixerOf(transport),
     open: async (_, owner) => {
       const client = await withSingleClient(lender, async (single: SingleClient) => single);
       const duplicate = duplicateUntilAborted(client, owner.signal);
@@ -109,16 +102,14 @@ export function borrowingSubscriptionSource(
 }
 
 /** Subscribes at the master of the channel's slot, because sharded pub/sub messages are delivered within that shard. */
-export function clusterSubscriptionSource(
-  cluster: ClientCluster,
-  resolveChannelName: ResolveChannelName,
-): SubscriptionSource {
+export function clusterSubscriptionSource(cluster: ClientCluster, transport: Transport): SubscriptionSource {
   const masterOf = (channel: string) => cluster.getSlotMaster(slotOf(channel));
   return {
-    resolveChannelName,
+    // Version 4 has no key prefix, so a channel's name on the server is the name that it is given.
+    resolveChannelName: isVersion4(cluster) ? async (channel) => channel : channelPrefixerOf(transport),
     serverOfChannel: (channel) => {
       const { address, id } = masterOf(channel);
-      return address ?? id ?? DEFAULT_SERVER_KEY;
+      return address ?? id ?? '';
     },
     open: async (channel, owner) => {
       const master = masterOf(channel);
@@ -127,6 +118,10 @@ export function clusterSubscriptionSource(
       return openSubscriberConnection(duplicateUntilAborted(client, owner.signal), owner, true);
     },
   };
+}
+
+function channelPrefixerOf(transport: Transport): (channel: string) => Promise<string> {
+  return createChannelPrefixer((key) => fetchServerKey(transport, key));
 }
 
 export async function openProbeConnection(

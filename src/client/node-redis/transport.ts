@@ -2,7 +2,7 @@
 
 import { type Connection, currentConnection } from '../transport/connection.ts';
 import { hasMethod } from '../transport/has-method.ts';
-import { slotOfPrefixedKey } from '../transport/key-slot.ts';
+import { slotOf } from '../transport/key-slot.ts';
 import { BUFFERS_UNSUPPORTED, toRawCommand } from '../transport/raw.ts';
 import type { DecodingOption, Operand, ScriptCommand, Transport } from '../transport/sender.ts';
 import { isStockMethod } from '../transport/stock-method.ts';
@@ -176,7 +176,7 @@ function findNodeConnection(
 ): Connection | undefined {
   if (key === undefined) return undefined;
   try {
-    const node = cluster.getSlotMaster(slotOfPrefixedKey(key, optionsOf(cluster)?.keyPrefix));
+    const node = cluster.getSlotMaster(slotOf(key, optionsOf(cluster)?.keyPrefix));
     if (node.client !== undefined && hasMethod(node.client, 'on')) onBorrow?.(unwrapView(node.client));
     return connectionOfNode(node);
   } catch {

@@ -6,15 +6,10 @@
  * was QUIT. So the first call on each connection sends the source. The next calls needn't wait for its reply, because a
  * server runs the commands of one connection in order.
  */
+
 import { isError } from '../../base/error.ts';
 import { type Connection, forgetAllSent, forgetSent, markSent } from './connection.ts';
-
-interface Script {
-  readonly name: string;
-  readonly source: string;
-  readonly sha1: string;
-  readonly startsWithEval?: true;
-}
+import type { Script } from './script.ts';
 
 export type Operand = string | Buffer;
 export type ScriptCommand = 'EVAL' | 'EVALSHA' | 'FCALL';

@@ -4,8 +4,8 @@ import { Redis as Redis5 } from 'ioredis5';
 import { createClient, createCluster, createSentinel } from 'redis';
 import { describe, expect, it } from 'vitest';
 import { type LockClient, toInstance } from '../../../src/client/lock/to-instance.ts';
+import { createScript } from '../../../src/client/transport/script.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { createScript } from '../../../src/locks/redlock/script/scripts.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { type InstanceFixture, instanceContract } from '../../locks/contract/instance.ts';
 

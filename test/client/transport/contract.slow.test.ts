@@ -6,7 +6,7 @@ import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { toInstance } from '../../../src/client/lock/to-instance.ts';
 import { promiseApiOf } from '../../../src/client/node-redis/kind.ts';
-import { createScript } from '../../../src/locks/redlock/script/scripts.ts';
+import { createScript } from '../../../src/client/transport/script.ts';
 import DropIn from '../../../src/node-redlock.ts';
 import { Redlock, redisFence } from '../../../src/redlock.ts';
 import { defineLibrary, defineScript } from '../../../src/scripts.ts';

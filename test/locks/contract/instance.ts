@@ -2,7 +2,8 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
-import { createScript, loadScripts } from '../../../src/locks/redlock/script/scripts.ts';
+import { createScript } from '../../../src/client/transport/script.ts';
+import { loadScripts } from '../../../src/locks/redlock/script/scripts.ts';
 import { wordsOf } from '../../support/redlock/answers.ts';
 import { TAG, untag } from '../../support/redlock/reply-tag.ts';
 

@@ -1,11 +1,8 @@
 /** Broken variants of the locks: mechanical mutants of the Lua scripts, and safeguards that are removed by hand. */
+
+import { createScript } from '../../../src/client/transport/script.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import {
-  createScript,
-  loadScripts,
-  type ScriptName,
-  type Scripts,
-} from '../../../src/locks/redlock/script/scripts.ts';
+import { loadScripts, type ScriptName, type Scripts } from '../../../src/locks/redlock/script/scripts.ts';
 import { type Edit, editScripts } from '../../support/lab/edited-script.ts';
 import { HELD, WARM } from './scenario/outline.ts';
 import { type ScenarioName, scenarioOf } from './scenario.ts';

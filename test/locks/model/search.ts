@@ -6,7 +6,7 @@
  * deliveries can be delayed instead, which stalls its connection until a later move lets it flow again. Bounding the
  * number of delays (delay-bounded scheduling) and of the other moves makes the search finite.
  */
-import type { Script } from '../../../src/client/instance.ts';
+import type { Script } from '../../../src/client/transport/script.ts';
 import { loadScripts, type ScriptName } from '../../../src/locks/redlock/script/scripts.ts';
 import { Clients } from './machine/client.ts';
 import { ScriptRunner } from './machine/server.ts';

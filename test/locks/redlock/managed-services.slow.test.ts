@@ -4,8 +4,8 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
-import { slotOf } from '../../../src/client/hash-slot.ts';
 import { toInstance } from '../../../src/client/lock/to-instance.ts';
+import { slotOf } from '../../../src/client/transport/key-slot.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { EngineOptions } from '../../../src/embedded/engine/option/engine-option.ts';
 import { TARGET_NAMES } from '../../../src/embedded/portable/target/target.ts';
@@ -33,7 +33,7 @@ function newDirectory(): string {
 }
 
 /** On a sharded service, a grace period is started in these hash slots instead of all 16,384, which would take seconds. */
-const SLOTS = ['first', 'job', 'job-0', 'job-1', 'job-2', 'job-3'].map(slotOf);
+const SLOTS = ['first', 'job', 'job-0', 'job-1', 'job-2', 'job-3'].map((key) => slotOf(key));
 
 /**
  * A remote service whose engine can be replaced. `settle` advances its clock, so grace periods take no real time.

@@ -1,10 +1,7 @@
 /** The lock scripts with fragments replaced, for mutants. */
-import {
-  createScript,
-  loadScripts,
-  type ScriptName,
-  type Scripts,
-} from '../../../src/locks/redlock/script/scripts.ts';
+
+import { createScript } from '../../../src/client/transport/script.ts';
+import { loadScripts, type ScriptName, type Scripts } from '../../../src/locks/redlock/script/scripts.ts';
 
 /** Without a script's name, the edit applies to every script that contains the fragment. */
 export type Edit = readonly [from: string | RegExp, to: string, script?: ScriptName];

@@ -6,9 +6,9 @@
 import { manualClock } from '../../../src/base/clock/create-clock.ts';
 import type { ClockWorld, ManualClockWithFaults } from '../../../src/base/clock/manual-clock.ts';
 import type { Timer, World } from '../../../src/base/world.ts';
-import type { Script } from '../../../src/client/instance.ts';
 import type { InternalInstance } from '../../../src/client/internal-instance.ts';
 import { toInstance } from '../../../src/client/lock/to-instance.ts';
+import type { Script } from '../../../src/client/transport/script.ts';
 import type { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { RestartOptions } from '../../../src/embedded/engine/fault-option.ts';
 import type { RedlockOptions } from '../../../src/locks/redlock/option.ts';

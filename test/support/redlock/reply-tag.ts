@@ -1,5 +1,5 @@
 /** For tests that send, fake or inspect calls of the lock scripts, whose last argument is a tag that the reply repeats. */
-import type { Script } from '../../../src/client/instance.ts';
+import type { Script } from '../../../src/client/transport/script.ts';
 import { removeTag } from '../../../src/locks/redlock/message/reply-tag.ts';
 
 export const TAG = 500_000_000_000_000;

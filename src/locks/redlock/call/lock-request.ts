@@ -1,7 +1,7 @@
 /** Validates the arguments of a lock call, and chooses the kind of lock from them. */
 
 import type { AsyncContext } from '../../../base/host/host.ts';
-import { slotOf } from '../../../client/hash-slot.ts';
+import { slotOf } from '../../../client/transport/key-slot.ts';
 import type { TransferTicket } from '../hold/ticket.ts';
 import { AdoptedKind } from '../kind/adopted.ts';
 import { ExclusiveKind } from '../kind/exclusive.ts';

@@ -1,5 +1,5 @@
 /** Adds the missing permission to an ACL error. Redis 7.0 and earlier don't name the command or the key. */
-import type { Script } from '../../../client/instance.ts';
+import type { Script } from '../../../client/transport/script.ts';
 
 const UNNAMED_COMMAND =
   /can't run this command or subcommand.{0,100}?(\w{40}).{0,100}?user_script:(\d+)\.?\s*$/;

@@ -2,10 +2,10 @@
  * Runs one script call on an instance. The reply may be synchronous or a promise. Any failure becomes an Error, and so does
  * a reply without the call's tag.
  */
-import { isError } from '../../../base/error.ts';
-import type { Script } from '../../../client/instance.ts';
+import { isError, toError } from '../../../base/error.ts';
 import type { InternalInstance } from '../../../client/internal-instance.ts';
 import { MismatchedReply } from '../../../client/mismatched-reply.ts';
+import type { Script } from '../../../client/transport/script.ts';
 import { unexpectedReplyError } from './answer.ts';
 import { removeTag } from './reply-tag.ts';
 
@@ -65,9 +65,4 @@ function explainMissingTag(instance: CalledInstance, reply: unknown): Error {
   if (instance.hasRunScript === true) return mismatch;
   const shown = typeof reply === 'number' ? reply : '…';
   return new Error(`${unexpectedReplyError(shown).message}. Otherwise, ${mismatch.message}`);
-}
-
-/** Converts any thrown value to an Error. */
-export function toError(thrown: unknown): Error {
-  return isError(thrown) ? thrown : new Error(String(thrown));
 }

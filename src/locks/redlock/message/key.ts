@@ -4,7 +4,7 @@
  * so a slot. A cluster has one record per slot, because a script may only use one slot.
  */
 import { hashTagOf, SLOT_COUNT } from '../../../base/cluster/hash-slot.ts';
-import { slotOf } from '../../../client/hash-slot.ts';
+import { slotOf } from '../../../client/transport/key-slot.ts';
 
 /** Where a quorum stores its locks. This is all that differs between `Redlock` and tidelock/node-redlock in Redis. */
 export interface KeyLayout {
@@ -123,7 +123,7 @@ export class SlotRecordKeys {
   }
 
   slotOf(key: string): number {
-    return slotOf(this.#clientKeyPrefix + key);
+    return slotOf(key, this.#clientKeyPrefix);
   }
 
   /** Returns the key of the restart-tracking record that is in the same hash slot as `key`. */

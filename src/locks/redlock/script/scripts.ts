@@ -1,7 +1,7 @@
 /** The Lua scripts of the locks, with their SHA1 digests. Each has a module of the same name in this directory. */
 
-import { createHash } from 'node:crypto';
-import type { Script } from '../../../client/instance.ts';
+import type { Script } from '../../../client/transport/script.ts';
+import { createScript } from '../../../client/transport/script.ts';
 import type { ScriptDefinition } from '../message/head.ts';
 import { ACQUIRE } from './acquire.ts';
 import { ADMIT } from './admit.ts';
@@ -34,12 +34,6 @@ export const DEFINITIONS = [
 export type ScriptName = (typeof DEFINITIONS)[number]['name'];
 
 export type Scripts = Readonly<Record<ScriptName, Script>>;
-
-/** Creates a Script, computing the digest of its source. */
-export function createScript(name: ScriptName, source: string): Script {
-  const sha1 = createHash('sha1').update(source).digest('hex');
-  return { name, source, sha1 };
-}
 
 /** Digests are computed once per process, because some services create a Redlock for every request. */
 const SCRIPTS = Object.fromEntries(

@@ -2,7 +2,7 @@
  * Reports spans and metrics through the user's own `@opentelemetry/api`. This module never imports that package; it
  * only declares the parts that it uses.
  */
-import { isError } from '../../../base/error.ts';
+import { toError } from '../../../base/error.ts';
 import type { LockEvent, LockSubject } from './event.ts';
 import type { LockSpan, LockTelemetry } from './event-reporter.ts';
 
@@ -132,7 +132,7 @@ async function runInSpan<T>(open: TelemetrySpan, span: LockSpan<T>, run: () => P
       open.setAttribute(`redlock.${name}`, value);
     return result;
   } catch (error) {
-    const told = isError(error) ? error : new Error(String(error));
+    const told = toError(error);
     open.recordException(told);
     open.setStatus({ code: SPAN_STATUS_ERROR, message: told.message });
     throw error;

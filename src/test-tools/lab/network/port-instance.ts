@@ -3,8 +3,9 @@
  * `level: 'port'`, which simulates the network without sockets or real Redis clients.
  */
 import { engineInstance } from '../../../client/engine/adapter.ts';
-import type { Script, Unsubscribe } from '../../../client/instance.ts';
+import type { Unsubscribe } from '../../../client/instance.ts';
 import type { InternalInstance } from '../../../client/internal-instance.ts';
+import type { Script } from '../../../client/transport/script.ts';
 import { findTag, removeTag } from '../../../locks/redlock/message/reply-tag.ts';
 import { recordOwners, replaceValuesWithOwners } from '../history/lock-value.ts';
 import type { SendingCall } from '../history/recorder.ts';

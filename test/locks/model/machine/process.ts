@@ -5,8 +5,8 @@
 
 import { HOST_KEY } from '../../../../src/base/host/host.ts';
 import type { Timer, World } from '../../../../src/base/world.ts';
-import { slotOf } from '../../../../src/client/hash-slot.ts';
 import type { InternalInstance } from '../../../../src/client/internal-instance.ts';
+import { slotOf } from '../../../../src/client/transport/key-slot.ts';
 import { createEvaluateOnDisk, withSingleConnection } from '../../../../src/client/wait-aof.ts';
 import { FAILOVER_OVERLAP_MS } from '../../../../src/locks/redlock/core/restart-check.ts';
 import { OverlapCheck } from '../../../../src/locks/redlock/voting/overlap-check.ts';

@@ -1,5 +1,5 @@
 /** The inputs and outputs of a client process. A process is a deterministic function of its inputs and their times. */
-import type { Script } from '../../../../src/client/instance.ts';
+import type { Script } from '../../../../src/client/transport/script.ts';
 import type { Settings } from '../../../../src/node-redlock.ts';
 import type { ScriptCall } from './server.ts';
 

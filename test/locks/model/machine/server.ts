@@ -6,7 +6,7 @@
  * (INFO, CLUSTER, PUBSUB) from the modelled host, and collects what a script publishes.
  */
 import type { World } from '../../../../src/base/world.ts';
-import type { Script } from '../../../../src/client/instance.ts';
+import type { Script } from '../../../../src/client/transport/script.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { TAG, takesTag, untag } from '../../../support/redlock/reply-tag.ts';
 

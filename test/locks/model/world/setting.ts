@@ -1,5 +1,5 @@
 /** The fixed circumstances of a search: the deployment, the clocks, and the code under test. */
-import type { Script } from '../../../../src/client/instance.ts';
+import type { Script } from '../../../../src/client/transport/script.ts';
 import type { Scripts } from '../../../../src/locks/redlock/script/scripts.ts';
 import { type Rules, rulesOf } from '../../invariant/rules.ts';
 import type { Clients } from '../machine/client.ts';

@@ -3,7 +3,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { slotOf } from '../../../../src/client/hash-slot.ts';
+import { slotOf } from '../../../../src/client/transport/key-slot.ts';
 import { gateKeysOf, permitKeysOf } from '../../../../src/locks/redlock/message/key.ts';
 import {
   type Instance,

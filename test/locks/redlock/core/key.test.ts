@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { slotOf } from '../../../../src/client/hash-slot.ts';
+import { slotOf } from '../../../../src/client/transport/key-slot.ts';
 import {
   keysOf,
   parseLockKey,

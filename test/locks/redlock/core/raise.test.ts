@@ -1,7 +1,8 @@
 /** Raising a fencing counter must only succeed while the caller still holds the lock on that server. */
 import { describe, expect, it } from 'vitest';
+import { createScript } from '../../../../src/client/transport/script.ts';
 import { Lock } from '../../../../src/locks/redlock/api/lock.ts';
-import { createScript, loadScripts } from '../../../../src/locks/redlock/script/scripts.ts';
+import { loadScripts } from '../../../../src/locks/redlock/script/scripts.ts';
 import {
   advanceTime,
   advanceUntilSettled,

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Cluster, Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { slotOf } from '../../../../src/client/hash-slot.ts';
+import { slotOf } from '../../../../src/client/transport/key-slot.ts';
 import { Redlock, type RunOnceOptions } from '../../../../src/redlock.ts';
 import { buildCommandLine } from '../../../support/cli/command-line.ts';
 import { sampleCases } from '../../../support/effort.ts';

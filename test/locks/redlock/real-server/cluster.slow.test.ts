@@ -4,7 +4,7 @@ import { createCluster } from 'redis';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { resumeLocks } from '../../../../src/cli/lock/pause.ts';
-import { slotOf } from '../../../../src/client/hash-slot.ts';
+import { slotOf } from '../../../../src/client/transport/key-slot.ts';
 import { Redlock, type RedlockOptions, redisFence, StaleToken } from '../../../../src/redlock.ts';
 import { clusterAvailable, type RedisCluster, startCluster } from '../../../support/redis/redis-cluster.ts';
 import { until } from '../../../support/until.ts';

@@ -1,7 +1,7 @@
 /** Redis 8 counts the bytes of an atomic slot migration as replication, although the importing node has never been a replica. */
 import { Cluster } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
-import { slotOf } from '../../../../src/client/hash-slot.ts';
+import { slotOf } from '../../../../src/client/transport/key-slot.ts';
 import { Redlock } from '../../../../src/redlock.ts';
 import { findOnPath } from '../../../support/installed.ts';
 import { freePort } from '../../../support/redis/guarded-server.ts';

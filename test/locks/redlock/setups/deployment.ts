@@ -1,6 +1,6 @@
 /** Starts the real servers of a setup, and makes its event happen to them. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { slotOf } from '../../../../src/client/hash-slot.ts';
+import { slotOf } from '../../../../src/client/transport/key-slot.ts';
 import { freePort } from '../../../support/redis/guarded-server.ts';
 import { RedisProcess, type ServerProgram } from '../../../support/redis/redis-process.ts';
 import { askSentinel, fieldOf, MASTER_NAME, startSentinel } from '../../../support/redis/redis-sentinel.ts';

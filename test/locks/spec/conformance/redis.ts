@@ -3,7 +3,7 @@
  * every expiry a century ahead, so that results are exact and no key expires by itself.
  */
 import type { Redis } from 'ioredis';
-import type { Script } from '../../../../src/client/instance.ts';
+import type { Script } from '../../../../src/client/transport/script.ts';
 import { TAG } from '../../../support/redlock/reply-tag.ts';
 import {
   type Entry,

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
-import type { Script } from '../../../../src/client/instance.ts';
+import type { Script } from '../../../../src/client/transport/script.ts';
 import { RequestMerger } from '../../../../src/locks/redlock/instance/request-merger.ts';
 import { parseReplies } from '../../../../src/locks/redlock/message/answer.ts';
 import { buildCallArguments, createHeadLookup } from '../../../../src/locks/redlock/message/head.ts';
