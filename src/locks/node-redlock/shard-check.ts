@@ -7,10 +7,11 @@
  * a few names, random keys show that every key leads to the same server, and the check stops.
  */
 
-import { LockUnavailable } from '../redlock/error.ts';
+import { createUnavailable } from '../redlock/error.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import { lockKeyOnlyExtendRequest } from '../redlock/script/touch.ts';
-import { type RoundCollaborators, RoundRunner } from '../redlock/voting/round-runner.ts';
+import type { QuorumContext } from '../redlock/voting/quorum-context.ts';
+import { RoundRunner } from '../redlock/voting/round-runner.ts';
 import { ExecutionError } from './error.ts';
 
 /** Up to this many names are verified one by one, so that a short-lived process sends few commands. */
@@ -22,12 +23,12 @@ const SHARDED_PROXY_MESSAGE =
   "each other's locks. If no process uses that package, set allowShardingProxy: true.";
 
 export class ShardCheck {
-  readonly #context: RoundCollaborators;
+  readonly #context: QuorumContext;
   readonly #verifiedNames = new Set<string>();
   /** While `probing`, one caller tries the random keys. If that fails, the check returns to `verifying-names`. */
   #phase: 'verifying-names' | 'probing' | 'passed' = 'verifying-names';
 
-  constructor(context: RoundCollaborators) {
+  constructor(context: QuorumContext) {
     this.#context = context;
   }
 
@@ -64,13 +65,7 @@ export class ShardCheck {
     const grants = grant.verdicts;
     if (!held.checkHeld()) {
       await held.release();
-      throw new LockUnavailable({
-        resources,
-        reason: 'too-late',
-        verdicts: grants,
-        quorum: quorum.votes,
-        attempts: 1,
-      });
+      throw createUnavailable(quorum, { resources, reason: 'too-late', verdicts: grants });
     }
     if (verdicts === undefined) return;
     const isElsewhere = verdicts.some(
@@ -78,6 +73,6 @@ export class ShardCheck {
     );
     const { wasHeld } = await held.release();
     if (wasHeld && isElsewhere) throw new ExecutionError(SHARDED_PROXY_MESSAGE, []);
-    throw new LockUnavailable({ resources, reason: 'refused', verdicts, quorum: quorum.votes, attempts: 1 });
+    throw createUnavailable(quorum, { resources, verdicts });
   }
 }

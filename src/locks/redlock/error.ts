@@ -1,6 +1,7 @@
 /** The errors for a lock that can't be acquired or is no longer held. They carry each instance's reply. */
 
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
+import type { Quorum } from './core/quorum.ts';
 import { isQuorum } from './core/quorum.ts';
 import { findAbortedWait } from './failure/aborted-wait.ts';
 import { type BlockingHolder, describeBlockingHolder } from './failure/blocking-holder.ts';
@@ -219,29 +220,22 @@ const LOSS_MESSAGES: Readonly<Record<LossReason, string>> = {
   released: 'was released',
 };
 
-interface Refusal {
-  readonly resources: readonly string[];
-  readonly reason: UnavailableReason;
-  readonly verdicts: readonly Verdict[];
-  readonly quorum: number;
-  readonly isSplit?: boolean;
-  readonly pausedMs?: number | undefined;
-  readonly holder?: BlockingHolder | undefined;
-  readonly isClosing?: boolean;
-  readonly action?: string | undefined;
+type Refusal = ConstructorParameters<typeof LockUnavailable>[0];
+
+/** Returns the error for an operation that too few servers have accepted. By default, it has made one attempt. */
+export function createUnavailable(
+  { votes }: Pick<Quorum, 'votes'>,
+  evidence: Pick<Refusal, 'resources' | 'verdicts'> & Partial<Refusal>,
+): LockUnavailable {
+  return new LockUnavailable({ reason: 'refused', quorum: votes, attempts: 1, ...evidence });
 }
 
 /**
  * Whether the acquisition failed because of contention rather than an outage. That is the case if other callers were
  * ahead in the queue, or if some instance reported another holder and enough instances are working to form a quorum.
  */
-export function isContended({
-  reason,
-  verdicts,
-  quorum,
-  isSplit,
-  pausedMs,
-}: Omit<Refusal, 'resources'>): boolean {
+export function isContended(refusal: Omit<Refusal, 'resources' | 'attempts'>): boolean {
+  const { reason, verdicts, quorum, isSplit, pausedMs } = refusal;
   if (isSplit === true || pausedMs !== undefined || findSetupConflict(verdicts) !== undefined) return false;
   if (reason === 'queued' || reason === 'behind') return true;
   return (

@@ -18,7 +18,7 @@ import type { RunningWork } from '../shutdown/running-work.ts';
 import type { Shutdown } from '../shutdown/shutdown.ts';
 import { traceAcquisition } from '../telemetry/acquisition-span.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
-import { type RoundCollaborators, RoundRunner } from '../voting/round-runner.ts';
+import { RoundRunner } from '../voting/round-runner.ts';
 import { inferBlocker } from '../wait/blocker.ts';
 import { Caller, type SharedServices } from '../wait/caller.ts';
 import { LocalQueue, NO_TURN, type Turn } from '../wait/local-queue.ts';
@@ -31,8 +31,7 @@ import type { ReentrantLocks } from './reentrant.ts';
 import { gatherPermits, runWithPermits } from './several-permits.ts';
 
 export class LockCalls {
-  readonly context: RoundCollaborators &
-    Pick<QuorumContext, 'instanceSelector' | 'cancellations' | 'values' | 'hasCluster' | 'overlapCheck'>;
+  readonly context: QuorumContext;
   readonly registry: LockRegistry;
   readonly #reentrantLocks: ReentrantLocks;
   readonly #services: SharedServices;

@@ -3,6 +3,7 @@
 import { Lock } from '../api/lock.ts';
 import type { LossReason } from '../error.ts';
 import { HeldLock, type HeldLockOwner, type HeldLockParams } from '../hold/held-lock.ts';
+import { reportGrant } from '../hold/lock-event.ts';
 import { LockWatcher } from '../hold/lock-watcher.ts';
 import { startRenewal } from '../hold/renewal.ts';
 import type { RunningWork } from '../shutdown/running-work.ts';
@@ -49,19 +50,7 @@ export class LockRegistry implements HeldLockOwner {
     };
     const held = new HeldLock(context, grant, params);
     this.#work.addLock(held);
-    context.reporter.grants.report(() => {
-      const { value, token } = held;
-      return {
-        kind: 'grant',
-        resources,
-        purpose,
-        value,
-        token,
-        attempts,
-        waitedMs,
-        validityMs: held.checkDeadline(),
-      };
-    });
+    reportGrant(held, attempts, waitedMs);
     this.#startRecovery(grant);
     // A server that has restarted during the round may have lost its grant.
     if (this.#reconnectedAtMs >= grant.lease.since.monotonicMs) held.upkeep.ensureConfirmer().confirm();

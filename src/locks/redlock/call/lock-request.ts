@@ -36,7 +36,7 @@ export interface LockRequest extends CallerParams {
 
 /** @throws RangeError, TypeError for invalid arguments; the signal's reason if it has aborted */
 export function parseRequest(
-  { settings, cancellations, hasCluster }: Pick<QuorumContext, 'settings' | 'hasCluster' | 'cancellations'>,
+  { settings, cancellations, hasCluster }: QuorumContext,
   given: string | readonly string[],
   options: LockOptions,
 ): LockRequest {

@@ -7,7 +7,7 @@
 
 import { Lock } from '../api/lock.ts';
 import { driftAllowanceMs } from '../core/ballot.ts';
-import { LockUnavailable } from '../error.ts';
+import { createUnavailable, type LockUnavailable } from '../error.ts';
 import { extendLock } from '../hold/extension.ts';
 import type { HeldLock } from '../hold/held-lock.ts';
 import { NestedTurns } from '../hold/nested-turns.ts';
@@ -113,8 +113,8 @@ function watchTurns(held: HeldLock): NestedTurns {
 }
 
 function createSiblingError({ context }: HeldLock, { resources }: LockCoverage): LockUnavailable {
-  const evidence = { resources, verdicts: [], quorum: context.quorum.votes, attempts: 0 };
-  return new LockUnavailable({ ...evidence, reason: 'queued', advice: [SIBLING_ADVICE] });
+  const evidence = { resources, verdicts: [], attempts: 0 };
+  return createUnavailable(context.quorum, { ...evidence, reason: 'queued', advice: [SIBLING_ADVICE] });
 }
 
 function describePartialOverlap(covered: readonly string[], wanted: LockCoverage): string {

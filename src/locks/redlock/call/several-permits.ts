@@ -24,11 +24,14 @@ const MIN_FRESH_SHARE = 0.9;
 /** A caller starts again if it loses the gate or a permit while it waits, as in an outage. */
 const MAX_ATTEMPTS = 8;
 
-type Context = Pick<QuorumContext, 'settings' | 'cancellations' | 'batchers'>;
 type Acquire = (request: LockRequest) => Promise<Lock>;
 
 /** Acquires all permits or none. @throws as for one permit */
-export async function gatherPermits(request: LockRequest, context: Context, acquire: Acquire): Promise<Lock> {
+export async function gatherPermits(
+  request: LockRequest,
+  context: QuorumContext,
+  acquire: Acquire,
+): Promise<Lock> {
   let refusalCount = 0;
   const part: LockRequest = {
     ...request,
@@ -69,7 +72,7 @@ function createGateRequest(
   };
 }
 
-interface Attempt extends Pick<Context, 'cancellations'> {
+interface Attempt extends Pick<QuorumContext, 'cancellations'> {
   readonly gate: Lock | undefined;
   acquirePermit(signal: AbortSignal): Promise<Lock>;
 }

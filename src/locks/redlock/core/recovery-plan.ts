@@ -54,23 +54,14 @@ export function planRecovery(states: readonly RecordState[], view: RecoveryInput
   return states.flatMap((state, instance): readonly RecoveryStep[] => {
     if (state.kind === 'amnesiac') {
       if (!hasRecord) return [];
-      return [
-        planMissedBootstrap(states, instance, state.marker) ?? planQuarantine(instance, view.quarantineMs),
-      ];
+      const missed = planMissedBootstrap(states, instance, state.marker);
+      return [missed ?? { instance, step: 'quarantine', durationMs: view.quarantineMs }];
     }
     if (state.kind !== 'unrecovered' || view.graceEndedAtMs(instance) !== state.untilMs) return [];
     const reach = highestRecoveredToken(states, view);
     const { untilMs } = state;
-    return reach === undefined
-      ? []
-      : [
-          {
-            instance,
-            step: 'recover',
-            initialCounter: Math.max(reach, tokenFromClock(untilMs)),
-            untilMs,
-          },
-        ];
+    if (reach === undefined) return [];
+    return [{ instance, step: 'recover', initialCounter: Math.max(reach, tokenFromClock(untilMs)), untilMs }];
   });
 }
 
@@ -122,10 +113,6 @@ function planMissedBootstrap(
     if (one.kind === 'voting' && one.bootstrapMarkers.includes(mark))
       return { instance, step: 'bootstrap', initialCounter: one.high, markers: one.bootstrapMarkers };
   return undefined;
-}
-
-function planQuarantine(instance: number, durationMs: number): RecoveryStep {
-  return { instance, step: 'quarantine', durationMs };
 }
 
 function highestRecoveredToken(states: readonly RecordState[], view: RecoveryInputs): number | undefined {

@@ -65,9 +65,8 @@ export type RoundEvent =
   /**
    * An instance's answer to the initial request (`vote`), or to a request to raise its fencing counter (`raise-vote`).
    */
-  | { readonly kind: 'vote'; readonly instance: number; readonly vote: Vote; readonly elapsedMs: number }
   | {
-      readonly kind: 'raise-vote';
+      readonly kind: 'vote' | 'raise-vote';
       readonly instance: number;
       readonly vote: Vote;
       readonly elapsedMs: number;

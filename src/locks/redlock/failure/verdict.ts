@@ -1,4 +1,4 @@
-/** The evidence that lock errors carry about each server. */
+/** The evidence about each server that lock errors and releases carry. */
 import type { Vote } from '../core/vote.ts';
 
 /**
@@ -10,6 +10,18 @@ export type Verdict = {
   /** The connection's error, if the server didn't reply and the client knows why. */
   readonly connectionError?: Error | undefined;
 } & (Vote | { readonly kind: 'unanswered' });
+
+/** One server's reply to a release, with the server's name in `instance`. */
+export type ReleaseVerdict = { readonly instance: string } & (
+  | { readonly kind: 'released' }
+  /** The server no longer had the lock, usually because it had expired. */
+  | { readonly kind: 'gone' }
+  | { readonly kind: 'down'; readonly cause: Error }
+  /** The server was never asked for the lock, because the others already formed a quorum. */
+  | { readonly kind: 'not-asked' }
+  /** No reply had arrived when `release()` resolved. The request is still in flight. */
+  | { readonly kind: 'unanswered' }
+);
 
 /** Returns the verdicts with the times that are left `ageMs` after the replies. A time stays above 0, because nobody has seen it end. */
 export function ageVerdicts(verdicts: readonly Verdict[], ageMs: number): readonly Verdict[] {

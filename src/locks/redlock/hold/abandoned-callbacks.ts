@@ -5,13 +5,12 @@
  * A lock from `acquire` has no scope that would show what is nested in it. So every callback that has started since its grant
  * may be, even one of another Redlock.
  */
-import { Latch } from '../scheduling/latch.ts';
 
 interface AbandonedCallback {
   readonly sequenceNumber: number;
   readonly lockValue: string;
   /** Unlike the callback's own promise, this doesn't keep work that hangs for good in memory. */
-  readonly settled: Latch;
+  readonly settled: PromiseWithResolvers<void>;
 }
 
 class AbandonedCallbacks {
@@ -24,11 +23,11 @@ class AbandonedCallbacks {
   }
 
   add(sequenceNumber: number, lockValue: string, result: Promise<unknown>): void {
-    const callback = { sequenceNumber, lockValue, settled: new Latch() };
+    const callback = { sequenceNumber, lockValue, settled: Promise.withResolvers<void>() };
     this.#running.add(callback);
     const onSettled = () => {
       this.#running.delete(callback);
-      callback.settled.open();
+      callback.settled.resolve();
     };
     result.then(onSettled, onSettled);
   }
@@ -44,7 +43,7 @@ class AbandonedCallbacks {
       enclosingValues.includes(value) &&
       enclosingValues.filter((each) => each === value).length >=
         [...this.#running].filter(({ lockValue }) => lockValue === value).length;
-    return later.filter(({ lockValue }) => !isEnclosing(lockValue)).map(({ settled }) => settled.whenOpen);
+    return later.filter(({ lockValue }) => !isEnclosing(lockValue)).map(({ settled }) => settled.promise);
   }
 }
 

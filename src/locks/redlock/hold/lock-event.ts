@@ -1,4 +1,4 @@
-/** Reports a held lock's extensions, loss and release to the counters, diagnostics channels and telemetry. */
+/** Reports a held lock's grant, extensions, loss and release to the counters, diagnostics channels and telemetry. */
 
 import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
 import type { ExtensionEvent } from '../telemetry/event.ts';
@@ -11,6 +11,13 @@ interface ReleaseCall {
   readonly at: ClockReading;
   readonly hadEnded: boolean;
   readonly run: () => Promise<Release>;
+}
+
+export function reportGrant(lock: KeptLock, attempts: number, waitedMs: number): void {
+  lock.context.reporter.grants.report(() => {
+    const validityMs = lock.checkDeadline();
+    return { kind: 'grant', ...identify(lock), attempts, waitedMs, validityMs };
+  });
 }
 
 /** Releases a lock by calling `run`, and reports the release. Listeners run in the caller's async context. */
@@ -63,11 +70,6 @@ export function warnOfTakeover({ context, params }: KeptLock): void {
   );
 }
 
-function identify({ params, grant, holder }: KeptLock) {
-  return {
-    resources: params.resources,
-    purpose: params.purpose,
-    value: grant.claim.value,
-    token: holder.token,
-  };
+function identify({ params: { resources, purpose }, grant, holder }: KeptLock) {
+  return { resources, purpose, value: grant.claim.value, token: holder.token };
 }

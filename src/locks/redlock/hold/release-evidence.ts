@@ -17,8 +17,6 @@ import type { MissingLock } from '../message/release-reply.ts';
 import type { Grant } from '../voting/grant.ts';
 import { countReconnects, type QuorumContext } from '../voting/quorum-context.ts';
 
-type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'batchers' | 'hasCluster'>;
-
 /** The lock that is being released. Each method is called at most once, possibly after the release has resolved. */
 export interface LossListener {
   readonly holder: Holder;
@@ -37,7 +35,7 @@ interface ReleaseFacts {
 }
 
 export class ReleaseEvidence {
-  readonly #context: Collaborators;
+  readonly #context: QuorumContext;
   readonly #lock: LossListener;
   readonly #facts: ReleaseFacts;
   /** The servers that lacked the lock while they could grant it. */
@@ -45,7 +43,7 @@ export class ReleaseEvidence {
   /** How many of those have granted it to a later holder. */
   #successorCount = 0;
 
-  constructor(context: Collaborators, lock: LossListener, facts: ReleaseFacts) {
+  constructor(context: QuorumContext, lock: LossListener, facts: ReleaseFacts) {
     this.#context = context;
     this.#lock = lock;
     this.#facts = facts;

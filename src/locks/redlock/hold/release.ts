@@ -4,7 +4,7 @@
  */
 
 import { isQuorum } from '../core/quorum.ts';
-import { type ReleaseVerdict, toReleaseVerdict } from '../failure/release-verdict.ts';
+import type { ReleaseVerdict } from '../failure/verdict.ts';
 import type { ServerHealth } from '../instance/server-health.ts';
 import type { Failure } from '../message/answer.ts';
 import { countReleased, type MissingLock, type ReleaseReply } from '../message/release-reply.ts';
@@ -14,11 +14,6 @@ import type { TimedOperation } from '../scheduling/shared-timer.ts';
 import type { PendingReleases } from '../voting/pending-releases.ts';
 import { countReconnects, type QuorumContext } from '../voting/quorum-context.ts';
 import { type LossListener, ReleaseEvidence } from './release-evidence.ts';
-
-type Collaborators = Pick<
-  QuorumContext,
-  'settings' | 'quorum' | 'batchers' | 'hasCluster' | 'sharedTimer' | 'profile'
->;
 
 /** The result of {@link Lock.release}. Releasing an expired lock isn't an error: `wasHeld` is then false. */
 export interface Release {
@@ -52,14 +47,14 @@ export interface ReleaseParams {
  * Resolves when a quorum has released the lock, when that has become impossible, or on timeout. Once the lock is free on a
  * quorum, it doesn't wait for an unresponsive instance just to find out `wasHeld`. Never rejects.
  */
-export function releaseClaim(context: Collaborators, params: ReleaseParams): Promise<Release> {
+export function releaseClaim(context: QuorumContext, params: ReleaseParams): Promise<Release> {
   return new Promise((resolve) => new ClaimRelease(context, params, resolve).send());
 }
 
 class ClaimRelease implements TimedOperation {
   dueAtMs: number;
   timerLink: TimedOperation['timerLink'];
-  readonly #context: Collaborators;
+  readonly #context: QuorumContext;
   readonly #params: ReleaseParams;
   readonly #resolve: (release: Release) => void;
   /** The reply of each instance, by index. */
@@ -74,7 +69,7 @@ class ClaimRelease implements TimedOperation {
   /** Only created if an instance doesn't confirm the release of a valid lock. */
   #evidence: ReleaseEvidence | undefined;
 
-  constructor(context: Collaborators, params: ReleaseParams, resolve: (release: Release) => void) {
+  constructor(context: QuorumContext, params: ReleaseParams, resolve: (release: Release) => void) {
     this.#context = context;
     this.#params = params;
     this.#resolve = resolve;
@@ -178,4 +173,14 @@ class ClaimRelease implements TimedOperation {
     lock?.reportReleasePublished(listeners);
     this.#resolve({ wasHeld: this.#confirmationsNeeded === 0, verdicts });
   }
+}
+
+/** @param resourceCount how many resources the lock has */
+function toReleaseVerdict(
+  instance: string,
+  reply: ReleaseReply | Failure,
+  resourceCount: number,
+): ReleaseVerdict {
+  if (reply.kind === 'down') return { instance, kind: 'down', cause: reply.cause };
+  return { instance, kind: countReleased(reply) === resourceCount ? 'released' : 'gone' };
 }

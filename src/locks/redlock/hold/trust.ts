@@ -8,15 +8,13 @@ import { type ClockReading, elapsedMs, type Lease } from '../core/validity.ts';
 import type { Verdict } from '../error.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 
-type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'safeguards' | 'restartPolicy'>;
-
 /** Whether a lock with this TTL needs confirmations to stay trusted. */
-export function isLongTtl({ safeguards, restartPolicy }: Collaborators, ttlMs: number): boolean {
+export function isLongTtl({ safeguards, restartPolicy }: QuorumContext, ttlMs: number): boolean {
   return ttlMs > safeguards.protectedTtlMs && restartPolicy.mode !== 'nothing';
 }
 
 /** Returns how long a confirmation can be trusted, from when it was sent. */
-export function trustPeriodMs(context: Collaborators): number {
+export function trustPeriodMs(context: QuorumContext): number {
   const { protectedTtlMs } = context.safeguards;
   return protectedTtlMs - driftAllowanceMs(context, protectedTtlMs);
 }
@@ -26,10 +24,10 @@ export function trustPeriodMs(context: Collaborators): number {
  * the one before. Data loss in that time would have shown as a grace period, so the server has kept all locks of that record.
  */
 export class CleanPolls {
-  readonly #context: Collaborators;
+  readonly #context: QuorumContext;
   #series: { readonly firstAnsweredAt: ClockReading; lastSentAt: ClockReading } | undefined;
 
-  constructor(context: Collaborators) {
+  constructor(context: QuorumContext) {
     this.#context = context;
   }
 
@@ -102,7 +100,7 @@ export class KnownCopies {
   }
 }
 
-export function isWithinTrust(context: Collaborators, from: ClockReading, to: ClockReading): boolean {
+export function isWithinTrust(context: QuorumContext, from: ClockReading, to: ClockReading): boolean {
   return elapsedMs(from, to) < trustPeriodMs(context);
 }
 

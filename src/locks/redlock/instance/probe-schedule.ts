@@ -19,8 +19,7 @@ export interface ProbeListeners {
 export class ProbeSchedule {
   readonly #instance: InternalInstance;
   readonly #world: World;
-  readonly #isInUse: () => boolean;
-  readonly #onReachable: () => void;
+  readonly #listeners: ProbeListeners;
   #timer: Timer | undefined;
   /** Cancels a running probe. It is created in the first outage. */
   #closing: AbortController | undefined;
@@ -28,15 +27,10 @@ export class ProbeSchedule {
   #idleIntervals = 0;
   #isClosed = false;
 
-  constructor(
-    instance: InternalInstance,
-    world: World,
-    { isInUse = () => false, onReachable = () => {} }: ProbeListeners,
-  ) {
-    this.#onReachable = onReachable;
+  constructor(instance: InternalInstance, world: World, listeners: ProbeListeners) {
     this.#instance = instance;
     this.#world = world;
-    this.#isInUse = isInUse;
+    this.#listeners = listeners;
   }
 
   onRequest(): void {
@@ -59,10 +53,10 @@ export class ProbeSchedule {
   #probeIfDue(): void {
     this.#timer = undefined;
     if (this.#instance.isReconnecting?.() !== true) {
-      this.#onReachable();
+      this.#listeners.onReachable?.();
       return;
     }
-    if (!this.#hasNewRequest && !this.#isInUse()) return;
+    if (!this.#hasNewRequest && !this.#listeners.isInUse?.()) return;
     if (this.#hasNewRequest || ++this.#idleIntervals >= INTERVALS_PER_IDLE_PROBE) {
       this.#hasNewRequest = false;
       this.#idleIntervals = 0;

@@ -18,7 +18,6 @@ import type { Outcome } from '../wiring/quorum-locks.ts';
 import type { Attempt } from './attempt-record.ts';
 import { hasRetriesLeft } from './plan.ts';
 import { type Job, Turn, type TurnState } from './turn.ts';
-import { warnOfJob } from './warning.ts';
 
 /** The call's result, or the delay before its next turn. */
 type Next<T> = Outcome<T> | number;
@@ -134,8 +133,9 @@ export class JobCall<T> {
     this.#failure = { run: attempt.run, error };
     this.#waitsSinceMs = this.#nowMs;
     const cause = isError(error) ? error.message : tryOrUndefined(() => String(error));
-    warnOfJob(
-      locks.context.settings.host,
+    // No call may reject with this failure, because a retry can follow it.
+    locks.context.settings.host.warn(
+      'TIDELOCK_JOB',
       `Attempt ${attempt.attempt} of the job ${name} failed, and may be retried: ${cause}`,
     );
     return 0;
@@ -151,9 +151,6 @@ export class JobCall<T> {
         : error instanceof LockLost && error !== this.#options.signal?.reason;
     const leftMs = Math.max(this.#leftMs, this.#pauseBudget.covers(verdicts) ? this.#pauseBudget.leftMs : 0);
     if (!isTemporary || leftMs === 0) throw this.#failure === undefined ? error : this.#failure.error;
-    return Math.min(
-      retryDelayMs(settings.retry, turns, () => settings.world.random()),
-      leftMs,
-    );
+    return Math.min(retryDelayMs(settings.retry, turns, settings.world), leftMs);
   }
 }

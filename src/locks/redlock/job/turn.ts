@@ -1,4 +1,7 @@
 /** One turn of a `runOnce` call under the job's lock: it reads the schedule, claims an attempt, runs it and records the outcome. */
+import type { Host } from '../../../base/host/host.ts';
+import type { Timer } from '../../../base/world.ts';
+import { MAX_TIMEOUT_MS } from '../../../base/world.ts';
 import type { Lock } from '../api/lock.ts';
 import type { LockCallback } from '../call/callback.ts';
 import { sleep } from '../scheduling/sleep.ts';
@@ -8,7 +11,6 @@ import { type Attempt, formatAttemptId } from './attempt-record.ts';
 import { indexJob } from './job-index.ts';
 import { type JobTerms, type Plan, pauseAfterMs, planAttempt } from './plan.ts';
 import { Schedule } from './schedule.ts';
-import { warnIfOverdue, warnOfJob } from './warning.ts';
 
 export interface Job<T> extends JobTerms {
   readonly locks: QuorumLocks;
@@ -115,7 +117,7 @@ export class Turn<T> {
       if (outcome === 'failed' || attempt.attempt > attempt.retries) return;
       if (tries === MAX_RECORD_TRIES || !lock.held.checkHeld() || areClientsClosed(locks.context)) {
         const message = `The job ${name} has succeeded, but Redis is unavailable and didn't record that, so it may be retried.`;
-        return warnOfJob(settings.host, message);
+        return settings.host.warn('TIDELOCK_JOB', message);
       }
       await sleep(settings.world, RECORD_RETRY_MS, renewalCancellations.forSignal(undefined));
     }
@@ -130,4 +132,22 @@ export class Turn<T> {
 function ensureUsable(lock: Lock): void {
   lock.ensureValid();
   if (lock.held.upkeep.watch().wasAborted) lock.signal.throwIfAborted();
+}
+
+/** Warns of a run that makes all processes skip the job, because to them that looks normal. Returns a function that stops it. */
+function warnIfOverdue(host: Host, name: string, periodMs: number): () => void {
+  let timer: Timer;
+  const waitFor = (ms: number) => {
+    const onDue = () =>
+      ms > MAX_TIMEOUT_MS
+        ? waitFor(ms - MAX_TIMEOUT_MS)
+        : host.warn(
+            'TIDELOCK_SLOW_JOB',
+            `The job ${name} has been running for two periods of ${periodMs} ms, and all processes skip it while this run ` +
+              'holds the lock. Find out why it hangs, and set maxHoldMs to limit a run.',
+          );
+    timer = host.setWatchdog(onDue, Math.min(ms, MAX_TIMEOUT_MS));
+  };
+  waitFor(2 * periodMs);
+  return () => timer.cancel();
 }

@@ -10,12 +10,7 @@ import { sleep, type Waker, wakerOf } from '../scheduling/sleep.ts';
 import { acquireRequest } from '../script/acquire.ts';
 import { writerWaitingRequest } from '../script/want.ts';
 import { areClientsClosed, areClientsReconnecting, type QuorumContext } from '../voting/quorum-context.ts';
-import {
-  type RoundCollaborators,
-  type RoundParams,
-  RoundRunner,
-  type RoundTerms,
-} from '../voting/round-runner.ts';
+import { type RoundParams, RoundRunner, type RoundTerms } from '../voting/round-runner.ts';
 import { askForBlocker, inferBlocker } from '../wait/blocker.ts';
 import type { Caller } from '../wait/caller.ts';
 import { NO_TURN, type Turn, type TurnHolder } from '../wait/local-queue.ts';
@@ -48,8 +43,7 @@ export interface ExclusiveParams {
 export class ExclusiveKind implements LockKind {
   readonly channels: readonly string[];
   protected readonly caller: Caller;
-  protected readonly context: RoundCollaborators &
-    Pick<QuorumContext, 'instanceSelector' | 'cancellations' | 'values'>;
+  protected readonly context: QuorumContext;
   protected readonly waiter: Waiter;
   /** The names of the queues in this process in which the caller waits for its turn. */
   protected localQueueNames: readonly string[];
@@ -244,7 +238,7 @@ export class ExclusiveKind implements LockKind {
   }
 
   #blockReaders(ms: number): void {
-    const request = writerWaitingRequest(this.caller.keys, ms, this.caller.context.values.nextName());
+    const request = writerWaitingRequest(this.caller.keys, ms, this.context.values.nextName());
     for (const batcher of this.context.batchers) batcher.send(request, () => {});
   }
 }

@@ -10,7 +10,7 @@ import { type ReleaseAudience, releaseRequest } from '../script/release.ts';
 import { leaveQueueRequest, reservingPosition, waitRequest } from '../script/wait.ts';
 import { flushRequests } from '../voting/quorum-context.ts';
 import type { Caller } from '../wait/caller.ts';
-import { passOn } from '../wait/pass-on.ts';
+import { passOn } from '../wait/queue-entry.ts';
 
 /** The first two refusals come before the reader's first wait. */
 const REFUSALS_BEFORE_RESERVING = 3;

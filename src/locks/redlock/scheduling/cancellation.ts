@@ -4,15 +4,6 @@
  */
 import { LinkedList } from '../../../base/structs/linked-list.ts';
 
-/** The cancellation state of one call: whether it has been cancelled, and why. */
-export interface Cancellation {
-  readonly isCancelled: boolean;
-  /** @throws the signal's abort reason, or an Error if the Redlock has been closed */
-  throwIfCancelled(): void;
-  /** Calls back once, when the call is cancelled or `interrupt` wakes it. Returns a function that removes the callback. */
-  onCancel(callback: () => void): () => void;
-}
-
 /** Creates the error for a call that is refused because the Redlock has been closed. */
 type ClosedErrorFactory = (resources: readonly string[]) => Error;
 
@@ -20,7 +11,7 @@ export class Cancellations {
   readonly #callbacks = new Callbacks();
   readonly #closeCallbacks = new Callbacks();
   readonly #bySignal = new WeakMap<AbortSignal, Callbacks>();
-  readonly #withoutSignal: Cancellation = new CallCancellation(this, undefined, []);
+  readonly #withoutSignal: Cancellation = new Cancellation(this, undefined, []);
   #isClosed = false;
   #createClosedError: ClosedErrorFactory = () => new Error('the locks are closed');
 
@@ -45,7 +36,7 @@ export class Cancellations {
   /** @param resources the call's resources, for its error */
   forSignal(signal: AbortSignal | undefined, resources?: readonly string[]): Cancellation {
     if (signal === undefined && resources === undefined) return this.#withoutSignal;
-    return new CallCancellation(this, signal, resources ?? []);
+    return new Cancellation(this, signal, resources ?? []);
   }
 
   /** Cancels all calls. */
@@ -88,8 +79,8 @@ export class Cancellations {
   }
 }
 
-/** Implemented as a class, because a getter in an object literal makes V8 access all of its fields slowly. */
-class CallCancellation implements Cancellation {
+/** The cancellation state of one call. It is a class, because a getter in an object literal makes V8 access all of its fields slowly. */
+export class Cancellation {
   readonly #cancellations: Cancellations;
   readonly #signal: AbortSignal | undefined;
   readonly #resources: readonly string[];
@@ -104,11 +95,13 @@ class CallCancellation implements Cancellation {
     return this.#cancellations.isClosed || this.#signal?.aborted === true;
   }
 
+  /** @throws the signal's abort reason, or an Error if the Redlock has been closed */
   throwIfCancelled(): void {
     this.#signal?.throwIfAborted();
     this.#cancellations.throwIfClosed(this.#resources);
   }
 
+  /** Calls back once, when the call is cancelled or `interrupt` wakes it. Returns a function that removes the callback. */
   onCancel(callback: () => void): () => void {
     return this.#cancellations.listen(this.#signal, callback);
   }

@@ -2,7 +2,6 @@
 import { type Link, LinkedList } from '../../../base/structs/linked-list.ts';
 import { abandonedCallbacks } from '../hold/abandoned-callbacks.ts';
 import type { HeldLock } from '../hold/held-lock.ts';
-import { Latch } from '../scheduling/latch.ts';
 
 /** A call of `using` that has its lock, and hasn't released it yet. */
 interface RunningCallback {
@@ -19,7 +18,7 @@ export class RunningWork {
   readonly #callbacks = new LinkedList<RunningCallback>();
   /** The callbacks that have called `close`, and so may be waiting for the others. */
   readonly #closingCallbacks = new Set<RunningCallback>();
-  readonly #conditions: { readonly isMet: () => boolean; readonly latch: Latch }[] = [];
+  readonly #conditions: { readonly isMet: () => boolean; readonly resolve: () => void }[] = [];
 
   get acquisitionCount(): number {
     return this.#acquisitionCount;
@@ -35,10 +34,6 @@ export class RunningWork {
 
   listLocks(): HeldLock[] {
     return this.#locks.toArray();
-  }
-
-  listLocksOfCallbacks(): HeldLock[] {
-    return this.#callbacks.toArray().map(({ held }) => held);
   }
 
   addAcquisition(): void {
@@ -93,19 +88,19 @@ export class RunningWork {
   /** Whether a lock is held outside a callback, as one from `acquire` is. */
   hasLockWithoutCallback(): boolean {
     if (this.#locks.size > this.#callbacks.size) return true;
-    const withCallback = new Set(this.listLocksOfCallbacks());
+    const withCallback = new Set(this.#callbacks.toArray().map(({ held }) => held));
     return this.listLocks().some((held) => !withCallback.has(held));
   }
 
   /** Resolves when the condition is met. All conditions are checked now, and whenever some work finishes. */
   until(isMet: () => boolean): Promise<void> {
-    const latch = new Latch();
-    this.#conditions.push({ isMet, latch });
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#conditions.push({ isMet, resolve });
     this.#checkConditions();
-    return latch.whenOpen;
+    return promise;
   }
 
   #checkConditions(): void {
-    for (const { isMet, latch } of this.#conditions) if (isMet()) latch.open();
+    for (const { isMet, resolve } of this.#conditions) if (isMet()) resolve();
   }
 }

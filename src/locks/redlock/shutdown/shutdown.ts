@@ -1,6 +1,7 @@
 /** Closes a Redlock, in the phases that `Phase` lists. */
+
 import type { Duration } from '../../../base/input/duration.ts';
-import { LockUnavailable } from '../error.ts';
+import { createUnavailable, type LockUnavailable } from '../error.ts';
 import type { HeldLock } from '../hold/held-lock.ts';
 import { lockScopes } from '../hold/scope.ts';
 import { instanceTimeoutOf } from '../option.ts';
@@ -95,15 +96,8 @@ export class Shutdown {
   }
 
   createRefusal(resources: readonly string[]): LockUnavailable {
-    const quorum = this.#services.context.quorum.votes;
-    return new LockUnavailable({
-      resources,
-      reason: 'refused',
-      verdicts: [],
-      quorum,
-      attempts: 0,
-      isClosing: true,
-    });
+    const { quorum } = this.#services.context;
+    return createUnavailable(quorum, { resources, verdicts: [], attempts: 0, isClosing: true });
   }
 
   onLockEnded(held: HeldLock): void {

@@ -3,7 +3,7 @@
  * channel `tidelock:redlock:<kind>`.
  */
 import type { LossReason, UnavailableReason, Verdict } from '../error.ts';
-import type { ReleaseVerdict } from '../failure/release-verdict.ts';
+import type { ReleaseVerdict } from '../failure/verdict.ts';
 
 /** The lock that an event or a span is about. */
 export interface LockSubject {

@@ -6,14 +6,9 @@
 import { isQuorum } from '../core/quorum.ts';
 import type { Failure, ScriptReply } from '../message/answer.ts';
 import type { Request } from '../message/request.ts';
-import { instanceTimeoutOf, replyTimeoutMs, type Settings } from '../option.ts';
+import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
 import type { QuorumContext } from './quorum-context.ts';
-
-export type QueryCollaborators = Pick<
-  QuorumContext,
-  'settings' | 'quorum' | 'batchers' | 'allInstances' | 'throttle'
->;
 
 const KEEP_ALIVE_TIMER_OPTIONS = { keepsAlive: true };
 /** Lets a busy process read the replies that have already arrived. */
@@ -42,12 +37,17 @@ export interface BroadcastRequest<Reply extends ScriptReply, Answer> {
  * while fewer than a quorum have answered.
  */
 export function askAll<Reply extends ScriptReply, Answer>(
-  { batchers, allInstances, settings, quorum, throttle }: QueryCollaborators,
+  { batchers, allInstances, settings, quorum, throttle }: QuorumContext,
   broadcast: BroadcastRequest<Reply, Answer>,
 ): Promise<readonly Answer[]> {
   const { request, ttlMs, select, isEnough, cancellation, awaitsSlowReplies = true } = broadcast;
+  const { maxReplyWaitMs = Number.POSITIVE_INFINITY } = broadcast;
   if (cancellation?.isCancelled) return Promise.resolve([]);
   const { world } = settings;
+  const timeoutMs = instanceTimeoutOf(settings, ttlMs);
+  const leftMs = Math.max(maxReplyWaitMs - timeoutMs, MIN_EXTRA_WAIT_MS);
+  // Answers that a quorum needs get this long after the instance timeout.
+  const extraWaitMs = Math.min(replyTimeoutMs(settings, 0), ttlMs, leftMs);
   const requests = batchers.map((_, index) => (typeof request === 'function' ? request(index) : request));
   const awaited = new Set(allInstances.filter((index) => requests[index] !== undefined));
   const awaitedHealth = () => [...awaited].map((index) => batchers[index]!.health);
@@ -71,7 +71,7 @@ export function askAll<Reply extends ScriptReply, Answer>(
       isLate = true;
       if (!mayWait || isQuorum(quorum, answers.length) || !isQuorum(quorum, answers.length + mayAnswerCount))
         finish();
-      else timer = world.setTimer(onTimeout, extraWaitMs(settings, broadcast), KEEP_ALIVE_TIMER_OPTIONS);
+      else timer = world.setTimer(onTimeout, extraWaitMs, KEEP_ALIVE_TIMER_OPTIONS);
     };
     const onAnswer = (reply: Reply | Failure, instance: number) => {
       const answer = select(reply, instance);
@@ -84,21 +84,9 @@ export function askAll<Reply extends ScriptReply, Answer>(
     };
     // Timers run before I/O, so a busy process may have replies that it hasn't read yet.
     const onFirstTimeout = awaitsSlowReplies ? onTimeout : () => world.defer(finish);
-    let timer = world.setTimer(onFirstTimeout, instanceTimeoutOf(settings, ttlMs), KEEP_ALIVE_TIMER_OPTIONS);
+    let timer = world.setTimer(onFirstTimeout, timeoutMs, KEEP_ALIVE_TIMER_OPTIONS);
     const stopListening = cancellation?.onCancel(finish);
     for (const [index, each] of requests.entries())
       if (each !== undefined) batchers[index]?.send(each, onAnswer);
   });
-}
-
-/** Returns how long to wait after the instance timeout for answers that a quorum needs. */
-function extraWaitMs(
-  settings: Settings,
-  {
-    ttlMs,
-    maxReplyWaitMs = Number.POSITIVE_INFINITY,
-  }: Pick<BroadcastRequest<ScriptReply, unknown>, 'ttlMs' | 'maxReplyWaitMs'>,
-): number {
-  const leftMs = Math.max(maxReplyWaitMs - instanceTimeoutOf(settings, ttlMs), MIN_EXTRA_WAIT_MS);
-  return Math.min(replyTimeoutMs(settings, 0), ttlMs, leftMs);
 }

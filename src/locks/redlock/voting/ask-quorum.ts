@@ -2,10 +2,11 @@
 
 import { isQuorum } from '../core/quorum.ts';
 import { toVote, type Vote } from '../core/vote.ts';
-import { LockUnavailable, type Verdict } from '../error.ts';
+import { createUnavailable, type Verdict } from '../error.ts';
 import { type Failure, type ScriptReply, unexpectedReplyError } from '../message/answer.ts';
 import type { Quarantined } from '../script/acquire.ts';
-import { askAll, type BroadcastRequest, type QueryCollaborators } from './ask-all.ts';
+import { askAll, type BroadcastRequest } from './ask-all.ts';
+import type { QuorumContext } from './quorum-context.ts';
 import { verdictOf } from './verdict.ts';
 
 export interface Query<Reply extends ScriptReply, Answer>
@@ -36,7 +37,7 @@ export interface QuorumRequest<Reply extends ScriptReply, Answer> extends Query<
 
 /** Never rejects. */
 export async function runQuery<Reply extends ScriptReply, Answer>(
-  context: QueryCollaborators,
+  context: QuorumContext,
   query: Query<Reply, Answer>,
 ): Promise<QueryResult<Answer>> {
   const { allInstances, quorum, settings } = context;
@@ -65,26 +66,18 @@ export async function runQuery<Reply extends ScriptReply, Answer>(
 
 /** @throws LockUnavailable if fewer than a quorum give a valid answer */
 export async function askQuorum<Reply extends ScriptReply, Answer>(
-  context: QueryCollaborators,
+  context: QuorumContext,
   { resource, action, ...query }: QuorumRequest<Reply, Answer>,
 ): Promise<readonly Answer[]> {
-  const quorum = context.quorum.votes;
   const { answers, failures } = await runQuery(context, query);
   if (isQuorum(context.quorum, answers.length)) return answers;
   const verdicts = toVerdicts(context, failures);
-  throw new LockUnavailable({
-    resources: [resource],
-    reason: 'refused',
-    verdicts,
-    quorum,
-    attempts: 1,
-    action,
-  });
+  throw createUnavailable(context.quorum, { resources: [resource], verdicts, action });
 }
 
 /** An instance without a vote, as after a query that it has answered, has the public verdict `unanswered`. */
 export function toVerdicts(
-  { batchers }: QueryCollaborators,
+  { batchers }: QuorumContext,
   votes: readonly (Vote | Verdict | undefined)[],
 ): readonly Verdict[] {
   return batchers.map(({ instance }, index) => verdictOf(instance, votes[index] ?? { kind: 'unanswered' }));

@@ -4,8 +4,8 @@ import { isQuorum, type Quorum } from '../core/quorum.ts';
 import { extractLabel } from '../failure/blocking-holder.ts';
 import type { ResourceKeys } from '../message/key.ts';
 import { type PeekReply, peekRequest } from '../script/peek.ts';
-import type { QueryCollaborators } from './ask-all.ts';
 import { askQuorum } from './ask-quorum.ts';
+import type { QuorumContext } from './quorum-context.ts';
 
 /** The holder of a lock, as {@link Redlock.inspect} found it. The lock may have changed hands since. */
 export interface LockHolder {
@@ -31,7 +31,7 @@ export type HolderReport = (LockHolder & { readonly value: string }) | 'free';
 
 /** @throws LockUnavailable if no quorum answers */
 export async function findPossibleHolders(
-  context: QueryCollaborators,
+  context: QuorumContext,
   keys: ResourceKeys,
 ): Promise<readonly Exclude<HolderReport, 'free'>[]> {
   const sightings = await askQuorum(context, {

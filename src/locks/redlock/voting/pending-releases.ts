@@ -15,8 +15,6 @@ import type { TimedOperation } from '../scheduling/shared-timer.ts';
 import { releaseRequest } from '../script/release.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
-type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'batchers' | 'sharedTimer'>;
-
 export class PendingReleases {
   /** Whether the request to acquire the lock was sent twice, in which case the duplicate may arrive after a release. */
   wasAcquireResent = false;
@@ -24,7 +22,7 @@ export class PendingReleases {
   undoRequest: Request<ReleaseReply> | undefined;
   /** The instances that were sent a release besides the holder's own, which it can overtake. */
   readonly extraReleases: number[] = [];
-  readonly #context: Collaborators;
+  readonly #context: QuorumContext;
   readonly #claim: Claim;
   readonly #ttlMs: number;
   /** For each instance, the time at which its unanswered release request was sent, or undefined if there is none. */
@@ -36,7 +34,7 @@ export class PendingReleases {
   readonly #retryTimeouts: (TimedOperation | undefined)[] = [];
   #onQuorumAnswered: (() => void) | undefined;
 
-  constructor(context: Collaborators, claim: Claim, ttlMs: number, undo?: Request<ReleaseReply>) {
+  constructor(context: QuorumContext, claim: Claim, ttlMs: number, undo?: Request<ReleaseReply>) {
     this.undoRequest = undo;
     this.#context = context;
     this.#claim = claim;

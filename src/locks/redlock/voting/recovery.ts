@@ -16,11 +16,6 @@ import { admitRequest } from '../script/admit.ts';
 import { inspectRequest } from '../script/inspect.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
-type Collaborators = Pick<
-  QuorumContext,
-  'settings' | 'quorum' | 'batchers' | 'cancellations' | 'restartPolicy'
->;
-
 /** The average pause before the records are read again, if the last read changed nothing. */
 const RECORD_POLL_INTERVAL_MS = 250;
 /** The size of the nonce in the marker that each read leaves on an instance without a record. */
@@ -44,13 +39,13 @@ interface RecordRecoveryState {
 type RecoveryVote = Verdict | RecordState;
 
 export class Recovery {
-  readonly #context: Collaborators;
+  readonly #context: QuorumContext;
   readonly #stateByRecord = new Map<string, RecordRecoveryState>();
   /** Each ends the wait for one unanswered request. */
   readonly #waits = new Set<() => void>();
   #isStopped = false;
 
-  constructor(context: Collaborators) {
+  constructor(context: QuorumContext) {
     this.#context = context;
   }
 

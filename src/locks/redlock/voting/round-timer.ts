@@ -26,11 +26,6 @@ import { areClientsReconnecting, type QuorumContext } from './quorum-context.ts'
 /** An unanswered request is resent after this many instance timeouts. The threshold then doubles each time. */
 const TIMEOUTS_BEFORE_FIRST_RESEND = 3;
 
-export type TimerCollaborators = Pick<
-  QuorumContext,
-  'settings' | 'quorum' | 'batchers' | 'sharedTimer' | 'onSilence'
->;
-
 export interface TimerParams {
   readonly request: LeaseRequest;
   /** How long to wait for replies that are still needed for a quorum, in milliseconds. */
@@ -50,13 +45,13 @@ interface TimedRound {
 export class RoundTimer implements TimedOperation {
   dueAtMs = 0;
   timerLink: TimedOperation['timerLink'];
-  readonly #context: TimerCollaborators;
+  readonly #context: QuorumContext;
   readonly #runner: TimedRound;
   readonly #params: TimerParams;
   #timeoutCount = 0;
   #resendAtTimeoutCount = TIMEOUTS_BEFORE_FIRST_RESEND;
 
-  constructor(context: TimerCollaborators, runner: TimedRound, params: TimerParams) {
+  constructor(context: QuorumContext, runner: TimedRound, params: TimerParams) {
     this.#context = context;
     this.#runner = runner;
     this.#params = params;

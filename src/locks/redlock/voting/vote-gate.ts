@@ -19,11 +19,6 @@ import type { Held } from '../script/acquire.ts';
 import type { OverlapCheck } from './overlap-check.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
-export type GateCollaborators = Pick<
-  QuorumContext,
-  'settings' | 'quorum' | 'batchers' | 'sharedTimer' | 'instanceSelector' | 'overlapCheck'
->;
-
 type Reply = LeaseReply | Failure;
 
 export interface GatedRound {
@@ -38,14 +33,14 @@ export interface GatedRound {
 const UNPROVEN_MESSAGE = 'another client with this prefix lists other servers, and may not use this one';
 
 /** Whether a client of one server holds the lock, although this quorum could win it without that server. */
-export function isHeldAlone({ quorum }: Pick<QuorumContext, 'quorum'>, reply: Reply): reply is Held {
+export function isHeldAlone({ quorum }: QuorumContext, reply: Reply): reply is Held {
   return reply.kind === 'held' && quorum.mayBeSilent > 0 && isSingleServerValue(reply.holder ?? '');
 }
 
 export class VoteGate implements TimedOperation {
   dueAtMs = 0;
   timerLink: TimedOperation['timerLink'];
-  readonly #context: GateCollaborators;
+  readonly #context: QuorumContext;
   readonly #round: GatedRound;
   readonly #heldBack: (readonly [Reply, number])[] = [];
   /** A refused client sends no request, because its grants would get in the way of the other client. */
@@ -62,7 +57,7 @@ export class VoteGate implements TimedOperation {
   #singleServerHolder: Held | undefined;
 
   /** @param check set if the round must wait for its exchange */
-  constructor(context: GateCollaborators, round: GatedRound, check: OverlapCheck | undefined) {
+  constructor(context: QuorumContext, round: GatedRound, check: OverlapCheck | undefined) {
     this.#context = context;
     this.#round = round;
     this.#awaitsSharedServers = round.request.isAcquisition;

@@ -5,7 +5,6 @@
  */
 import type { Verdict } from '../error.ts';
 import type { BlockingHolder } from '../failure/blocking-holder.ts';
-import { Latch } from '../scheduling/latch.ts';
 import type { Waker } from '../scheduling/sleep.ts';
 import type { LocalQueue, Turn, TurnHolder } from './local-queue.ts';
 
@@ -13,7 +12,7 @@ export class CallerGroup implements TurnHolder {
   readonly resources: readonly string[];
   readonly #queue: LocalQueue;
   readonly #members = new Set<GroupMember>();
-  readonly #emptied = new Latch();
+  readonly #emptied = Promise.withResolvers<void>();
   #turn: Turn | undefined;
   #joinCount = 0;
   /** How many members are waiting here. */
@@ -26,7 +25,7 @@ export class CallerGroup implements TurnHolder {
     const turn = queue.tryTakeTurn(resources);
     if (turn !== undefined) this.#startTurn(turn);
     else
-      void queue.waitForTurn(resources, this.#emptied.whenOpen).then((later) => {
+      void queue.waitForTurn(resources, this.#emptied.promise).then((later) => {
         if (later !== undefined && this.#members.size > 0) this.#startTurn(later);
         else later?.leave();
       });
@@ -63,7 +62,7 @@ export class CallerGroup implements TurnHolder {
       return;
     }
     this.#queue.closeGroup(this);
-    this.#emptied.open();
+    this.#emptied.resolve();
     this.#turn?.leave();
   }
 

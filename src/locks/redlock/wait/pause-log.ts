@@ -12,8 +12,6 @@ import type { Verdict } from '../failure/verdict.ts';
 import type { Api } from '../instance/checklist.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 
-type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'batchers' | 'profile' | 'restartPolicy'>;
-
 interface Explanation {
   readonly code: string;
   readonly cause: string;
@@ -51,7 +49,7 @@ export function isPrecaution(verdicts: readonly Verdict[]): boolean {
 }
 
 /** Prints one line if these replies of a grace period show a precaution. */
-export function explainPrecaution(verdicts: readonly Verdict[], context: Collaborators): void {
+export function explainPrecaution(verdicts: readonly Verdict[], context: QuorumContext): void {
   const { batchers, quorum, restartPolicy, settings, profile } = context;
   const explanation = verdicts.map(findExplanation).find(Boolean);
   // Without the first wait, an empty server only pauses after data loss that a client has seen. That is an outage.
@@ -65,7 +63,7 @@ export function explainPrecaution(verdicts: readonly Verdict[], context: Collabo
 }
 
 /** The Redlock objects of a process share a line, because they word it alike within one second. */
-export function logPause(verdicts: readonly Verdict[], leftMs: number, context: Collaborators): void {
+export function logPause(verdicts: readonly Verdict[], leftMs: number, context: QuorumContext): void {
   const second = formatSecond(context.settings.world.nowMs() + leftMs);
   const until = leftMs > 0 ? `until about ${second}` : `at ${second}, until Redis is back`;
   // A grace period ends by itself, so it needs no advice.
@@ -76,7 +74,7 @@ export function logPause(verdicts: readonly Verdict[], leftMs: number, context: 
   );
 }
 
-export function logResumption(wallMs: number, { settings, batchers }: Collaborators): void {
+export function logResumption(wallMs: number, { settings, batchers }: QuorumContext): void {
   const servers = batchers.map(({ instance }) => instance.name).join(', ');
   settings.host.warnOnce(
     'TIDELOCK_PAUSE',

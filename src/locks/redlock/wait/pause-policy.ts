@@ -5,8 +5,6 @@ import { pauseLeftMs } from '../failure/advice.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 import { isPrecaution } from './pause-log.ts';
 
-type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'restartPolicy'>;
-
 export interface PausePolicy {
   /**
    * The first two only cover a grace period that will end in time. `'grace and outage'` uses up the whole time once the wait has begun,
@@ -34,20 +32,20 @@ export const PAUSE_POLICIES = {
 export function findPauseLimitMs(
   policy: PausePolicy,
   verdicts: readonly Verdict[],
-  context: Collaborators,
+  context: QuorumContext,
 ): number {
   return policy.maxMs + (isPrecaution(verdicts) ? context.restartPolicy.graceMs : 0);
 }
 
 /** The time that one call may spend in pauses. It begins with the first grace period that the call meets. */
 export class PauseBudget {
-  readonly #context: Collaborators;
+  readonly #context: QuorumContext;
   readonly #policy: PausePolicy;
   readonly #adjust: (limitMs: number) => number;
   #endsAtMs: number | undefined;
 
   /** @param adjust returns the call's own limit, given that of the policy */
-  constructor(context: Collaborators, policy: PausePolicy, adjust = (limitMs: number) => limitMs) {
+  constructor(context: QuorumContext, policy: PausePolicy, adjust = (limitMs: number) => limitMs) {
     this.#context = context;
     this.#policy = policy;
     this.#adjust = adjust;

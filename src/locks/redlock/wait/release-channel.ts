@@ -9,8 +9,6 @@ import { isQuorum } from '../core/quorum.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 
-type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'batchers'>;
-
 /** The backoff for resubscribing to one instance. It doubles up to the limit, and half of each delay is random. */
 const FIRST_RESUBSCRIBE_DELAY_MS = 100;
 const MAX_RESUBSCRIBE_DELAY_MS = 5_000;
@@ -24,7 +22,7 @@ export interface ChannelListener {
 export class ReleaseChannel {
   /** Each resolves when the first attempt to subscribe on that instance has succeeded or failed. */
   readonly #firstAttempts: readonly Promise<void>[];
-  readonly #context: Collaborators;
+  readonly #context: QuorumContext;
   readonly #name: string;
   readonly #listeners = new Set<ChannelListener>();
   readonly #unsubscribes = new Map<number, Unsubscribe>();
@@ -35,7 +33,7 @@ export class ReleaseChannel {
   #isClosed = false;
 
   /** @param onIdleMessage receives the messages that arrive while the channel has no listeners */
-  constructor(context: Collaborators, name: string, onIdleMessage?: ChannelListener['onMessage']) {
+  constructor(context: QuorumContext, name: string, onIdleMessage?: ChannelListener['onMessage']) {
     this.#onIdleMessage = onIdleMessage;
     this.#context = context;
     this.#name = name;

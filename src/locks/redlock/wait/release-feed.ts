@@ -11,8 +11,6 @@ import { sleep, wakerOf } from '../scheduling/sleep.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
 import { type ChannelListener, ReleaseChannel } from './release-channel.ts';
 
-type Collaborators = Pick<QuorumContext, 'settings' | 'quorum' | 'batchers' | 'allInstances'>;
-
 const IDLE_CHANNEL_TIMEOUT_MS = 5_000;
 /**
  * After releasing a lock that other processes are waiting for, this process waits this long before it asks for the lock
@@ -39,7 +37,7 @@ export interface Subscription {
 }
 
 export class ReleaseFeed {
-  readonly #context: Collaborators;
+  readonly #context: QuorumContext;
   readonly #channels = new Map<string, ReleaseChannel>();
   readonly #closeTimers = new Map<string, Timer>();
   /**
@@ -50,7 +48,7 @@ export class ReleaseFeed {
   /** The last time that each instance's subscriptions were moved, and how long to wait before the next. */
   readonly #lastMoves = new Map<number, { readonly atMs: number; readonly pauseMs: number }>();
 
-  constructor(context: Collaborators) {
+  constructor(context: QuorumContext) {
     this.#context = context;
   }
 
@@ -65,10 +63,6 @@ export class ReleaseFeed {
   /** Whether a quorum has confirmed a subscription to this channel. */
   isOpen(name: string): boolean {
     return this.#channels.get(name)?.isOpen ?? false;
-  }
-
-  has(name: string): boolean {
-    return this.#channels.has(name);
   }
 
   isOpenOn(name: string, instance: number): boolean {

@@ -13,8 +13,6 @@ import type { QuorumContext } from '../voting/quorum-context.ts';
 import type { RoundRunner } from '../voting/round-runner.ts';
 import { MAX_POLL_INTERVAL_MS } from './retry.ts';
 
-type Collaborators = Pick<QuorumContext, 'settings' | 'quorum'>;
-
 /**
  * A rival that is seen in this many rounds is assumed to hold the lock. Usually its age shows that, but on a manual clock no
  * time may pass between the rounds.
@@ -27,7 +25,7 @@ interface Sighting {
 }
 
 export class SplitVotes {
-  readonly #context: Collaborators;
+  readonly #context: QuorumContext;
   readonly #ttlMs: number;
   /** The rivals of the last round, by lock value. */
   #sightings: ReadonlyMap<string, Sighting> | undefined;
@@ -37,7 +35,7 @@ export class SplitVotes {
   #goesFirst = false;
   #hadGrant = true;
 
-  constructor(context: Collaborators, ttlMs: number) {
+  constructor(context: QuorumContext, ttlMs: number) {
     this.#context = context;
     this.#ttlMs = ttlMs;
   }

@@ -42,7 +42,7 @@ export function createFenceServices({ context, work }: QuorumLocks): FenceServic
       return new Supervisor(held, { signal, isNested, onFinish: () => work.removeCallback(link) });
     },
     backOff(backoff, attempt, signal) {
-      const delayMs = retryDelayMs(backoff, attempt, () => world.random());
+      const delayMs = retryDelayMs(backoff, attempt, world);
       return sleep(world, delayMs, context.cancellations.forSignal(signal));
     },
   };

@@ -27,9 +27,9 @@ import type { Safeguards } from '../voting/safeguards.ts';
 import type { CampaignTerms, SharedServices } from '../wait/caller.ts';
 import { checkHealth, type LockHealth } from '../wait/health-check.ts';
 import { LocalQueue } from '../wait/local-queue.ts';
-import { passOn } from '../wait/pass-on.ts';
 import { Pause } from '../wait/pause.ts';
 import { PAUSE_POLICIES, PauseBudget } from '../wait/pause-policy.ts';
+import { passOn } from '../wait/queue-entry.ts';
 import { ReleaseFeed } from '../wait/release-feed.ts';
 import { UnreleasedLocks } from '../wait/unreleased-locks.ts';
 import { seemsProduction } from './environment.ts';
@@ -79,28 +79,22 @@ export class QuorumLocks {
     const [host, profile] = [resolveHost(options.world), resolveProfile(givenProfile)];
     // `restart: 'nothing'` already accepts two holders after data loss.
     const checklist = options.restart === 'nothing' ? undefined : { api: profile.api, seemsProduction };
-    const context = buildContext(
-      instances,
-      options,
-      {
-        host,
-        profile,
-        checklist,
-        without,
-        heldLocks: {
-          areAny: () => this.work.lockCount > 0,
-          giveUp: (conflict) => this.#giveUpLocks(conflict),
-        },
-        reporter: parent?.context.reporter,
-        onSilence: (keys, askedAtMs) => this.pause.recordSilence(this.context, keys, askedAtMs),
+    const context = buildContext(instances, options, {
+      host,
+      profile,
+      checklist,
+      without,
+      heldLocks: {
+        areAny: () => this.work.lockCount > 0,
+        giveUp: (conflict) => this.#giveUpLocks(conflict),
       },
-      {
-        onReconnect: (instance) => this.#onReconnect(instance),
-        onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
-        isInUse: () => this.#isInUse(),
-        onReachable: () => this.#services.pause.wakeAll(),
-      },
-    );
+      reporter: parent?.context.reporter,
+      onSilence: (keys, askedAtMs) => this.pause.recordSilence(this.context, keys, askedAtMs),
+      onReconnect: (instance) => this.#onReconnect(instance),
+      onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
+      isInUse: () => this.#isInUse(),
+      onReachable: () => this.#services.pause.wakeAll(),
+    });
     this.context = context;
     this.getRunningJobs = createPerProcess(host, () => new Set());
     for (const instance of instances) instance.onClosed?.(this.#onClientClosed);

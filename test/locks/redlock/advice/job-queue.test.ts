@@ -3,7 +3,6 @@ import { AsyncResource } from 'node:async_hooks';
 import PQueue from 'p-queue9';
 import { expect, it } from 'vitest';
 import { Engine } from '../../../../src/index.ts';
-import { Latch } from '../../../../src/locks/redlock/scheduling/latch.ts';
 import { Redlock } from '../../../../src/redlock.ts';
 import { readProjectFile } from '../../../support/project-files.ts';
 
@@ -21,19 +20,23 @@ it.each([
   expect(readProjectFile('docs/locks/guide.md').includes(sample)).toBe(!enters);
   const locks = new Redlock([new Engine({ clock: 'manual' })]);
   const queue = new PQueue({ concurrency: 1 });
-  const [started, sent, checked] = [new Latch(), new Latch(), new Latch()];
+  const [started, sent, checked] = [
+    Promise.withResolvers<void>(),
+    Promise.withResolvers<void>(),
+    Promise.withResolvers<void>(),
+  ];
   const holding = locks.using('wallet', { reentrant: true }, async () => {
     const sendMail = () => {
-      started.open();
-      return sent.whenOpen;
+      started.resolve();
+      return sent.promise;
     };
     void queue.add(wrap(sendMail));
-    await checked.whenOpen;
+    await checked.promise;
   });
-  await started.whenOpen;
+  await started.promise;
   const unrelated = queue.add(wrap(() => locks.tryUsing('wallet', { reentrant: true }, () => {})));
-  sent.open();
+  sent.resolve();
   expect(await unrelated).toMatchObject({ ran: enters });
-  checked.open();
+  checked.resolve();
   await holding;
 });

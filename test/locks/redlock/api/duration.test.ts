@@ -50,13 +50,8 @@ const CALLS: Readonly<Record<string, Call>> = {
     (await dropIn.lock('a', 1_000)).extend(ttl).then(() => readTtlMs('a')),
   "the drop-in's retryDelay": async (retryDelay, { engine }) =>
     new DropIn([engine.connect()], { retryDelay }).settings.retryDelay,
-  "retry's result": async (delay) =>
-    retryDelayMs(
-      () => delay,
-      1,
-      () => 1,
-    ),
-  "retry's backoff": async (delay) => retryDelayMs({ baseMs: delay, capMs: delay }, 3, () => 1),
+  "retry's result": async (delay) => retryDelayMs(() => delay, 1, { random: () => 1 }),
+  "retry's backoff": async (delay) => retryDelayMs({ baseMs: delay, capMs: delay }, 3, { random: () => 1 }),
 };
 
 class Seconds {

@@ -18,7 +18,6 @@ function startRelease({ wasAcquireResent = false } = {}) {
     [{ name: 'instance', evaluate: () => new Promise(() => {}) }],
     { world, instanceTimeoutMs: INSTANCE_TIMEOUT_MS },
     { host: resolveHost(), profile: resolveProfile({}), without: {} },
-    { onReconnect: () => {}, onGracePeriod: () => {} },
   );
   const send = vi.spyOn(context.batchers[0]!, 'send').mockImplementation(() => {});
   const releases = new PendingReleases(context, { resources: [keysOf('lock:', 'a')], value: 'me' }, 10_000);

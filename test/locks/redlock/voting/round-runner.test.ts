@@ -39,7 +39,6 @@ async function openRunner(instancesToAsk: readonly number[]) {
     instances,
     { world: new ManualWorld(), clockRateBound: 0 },
     { host: resolveHost(), profile: resolveProfile({}), without: {} },
-    { onReconnect: () => {}, onGracePeriod: () => {} },
   );
   const claim = { resources: [keysOf('lock:', 'a')], value: 'me' as NewValue };
   const runner = new RoundRunner(context, {

@@ -11,12 +11,12 @@ describe('the retry delay', () => {
     [20, 0.5, 500],
     [10_000, 0.5, 500],
   ])('after attempt %i with the random number %d is %d ms', (attempt, random, delayMs) => {
-    expect(retryDelayMs({}, attempt, () => random)).toBe(delayMs);
+    expect(retryDelayMs({}, attempt, { random: () => random })).toBe(delayMs);
   });
 
   it('starts at baseMs and is limited to capMs', () => {
-    expect(retryDelayMs({ baseMs: 100, capMs: 150 }, 1, () => 1)).toBe(100);
-    expect(retryDelayMs({ baseMs: 100, capMs: 150 }, 2, () => 1)).toBe(150);
+    expect(retryDelayMs({ baseMs: 100, capMs: 150 }, 1, { random: () => 1 })).toBe(100);
+    expect(retryDelayMs({ baseMs: 100, capMs: 150 }, 2, { random: () => 1 })).toBe(150);
   });
 
   it.each([
@@ -24,12 +24,6 @@ describe('the retry delay', () => {
     [-1, 0],
     [Number.NaN, 0],
   ])('can come from a function, whose result %d is clamped to a non-negative number', (given, delayMs) => {
-    expect(
-      retryDelayMs(
-        () => given,
-        1,
-        () => 1,
-      ),
-    ).toBe(delayMs);
+    expect(retryDelayMs(() => given, 1, { random: () => 1 })).toBe(delayMs);
   });
 });

@@ -6,8 +6,10 @@
  *
  * Prisma releases its connections by itself, so a MySQL session can't be sealed. An end guard protects it instead, as on PostgreSQL.
  */
+
 import type { Host } from '../../../../base/host/host.ts';
 import type { World } from '../../../../base/world.ts';
+import { MAX_TIMEOUT_MS } from '../../../../base/world.ts';
 import type { Scopes } from '../../scheduling/scopes.ts';
 import { COMMON_SQL, MYSQL_SQL, type SqlDialect } from '../transaction/dialect.ts';
 import type { LimitCallback } from '../transaction/option.ts';
@@ -54,8 +56,6 @@ interface PrismaContext {
   readonly host: Host;
 }
 
-/** The longest delay of a timer. */
-const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 const TIMEOUT_CODE = 'P2028';
 
 export class PrismaTransaction {
