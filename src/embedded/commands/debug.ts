@@ -1,6 +1,6 @@
 /** DEBUG. Only the subcommands that test suites commonly need are implemented. */
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
-import { NO_SUCH_KEY, OUT_OF_MEMORY, subcommandSyntaxError } from '../../base/error-reply.ts';
+import { NO_SUCH_KEY, NOT_POSITIVE, OUT_OF_MEMORY, subcommandSyntaxError } from '../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply, Status } from '../../base/reply.ts';
 import { isAccessAllowed } from '../core/client/protected-access.ts';
 import { boundedArg } from '../core/command/argument.ts';
@@ -21,7 +21,6 @@ const MAX_PACKED_BYTES = 2 ** 32;
 const BAD_PACKED_THRESHOLD = new ErrorReply(
   'ERR argument must be a memory value bigger than 1 and smaller than 4gb',
 );
-const NOT_POSITIVE = new ErrorReply('ERR value is out of range, must be positive');
 const DEBUG_NOT_ALLOWED = new ErrorReply(
   'ERR DEBUG command not allowed. If the enable-debug-command option is set to "local", you can run it from a local connection, otherwise you need to set this option in the configuration file, and then restart the server.',
 );

@@ -60,11 +60,7 @@ export const evaluateSha = command(
     summary: 'Runs a cached Lua script by its SHA1.',
     syntax: EVALSHA_SYNTAX,
   },
-  (ctx, argv) => {
-    if (argv[1].length !== SHA_LENGTH) throw noScript(ctx.compat);
-    if (ctx.session.scriptDebugMode !== undefined) throw EVALSHA_NOT_DEBUGGABLE;
-    return runnerOf(ctx).evalSha(argv[1], parseScriptArguments(argv), READ_WRITE_MODE);
-  },
+  (ctx, argv) => evaluateCached(ctx, argv, READ_WRITE_MODE),
 );
 
 export const evaluateShaReadonly = command(
@@ -74,9 +70,11 @@ export const evaluateShaReadonly = command(
     summary: 'Runs a cached read-only Lua script by its SHA1.',
     syntax: EVALSHA_SYNTAX,
   },
-  (ctx, argv) => {
-    if (argv[1].length !== SHA_LENGTH) throw noScript(ctx.compat);
-    if (ctx.session.scriptDebugMode !== undefined) throw EVALSHA_NOT_DEBUGGABLE;
-    return runnerOf(ctx).evalSha(argv[1], parseScriptArguments(argv), READ_ONLY_MODE);
-  },
+  (ctx, argv) => evaluateCached(ctx, argv, READ_ONLY_MODE),
 );
+
+function evaluateCached(ctx: Context, argv: Argv<-3>, mode: ScriptMode): Outcome {
+  if (argv[1].length !== SHA_LENGTH) throw noScript(ctx.compat);
+  if (ctx.session.scriptDebugMode !== undefined) throw EVALSHA_NOT_DEBUGGABLE;
+  return runnerOf(ctx).evalSha(argv[1], parseScriptArguments(argv), mode);
+}

@@ -9,7 +9,7 @@ import type { LabEvent, RunHeader } from './event.ts';
 import { checkEvent, checkHeader } from './event-schema.ts';
 import { isJsonObject, type JsonObject } from './field-validator.ts';
 
-/** The maximum number of events in a history. */
+/** The maximum number of events in a history. A run with more is probably stuck in a loop. */
 export const MAX_EVENTS = 1_000_000;
 
 /** The record of one simulated run. Checks, reports and pictures are all derived from it. */

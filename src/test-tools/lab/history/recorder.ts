@@ -6,7 +6,7 @@
 import type { Timeline } from '../world/timeline.ts';
 import { AcquireCalls } from './acquire-calls.ts';
 import type { LabEvent, RunHeader } from './event.ts';
-import type { History } from './history.ts';
+import { type History, MAX_EVENTS } from './history.ts';
 
 type Unstamped<Event> = Event extends LabEvent ? Omit<Event, 'at'> : never;
 /** An event without its timestamp (`at`), which the recorder adds. */
@@ -31,8 +31,6 @@ interface OwnerFields {
   text?: string;
 }
 
-/** The maximum number of events in a run. A run with more is probably stuck in a loop. */
-const MAX_EVENTS = 1_000_000;
 /** A shorter random value could be part of another value by chance. */
 const MIN_RANDOM_ID_LENGTH = 8;
 
