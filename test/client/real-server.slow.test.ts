@@ -109,9 +109,7 @@ describe.skipIf(!oracleAvailable)('over redis-server (needs redis-server)', () =
     try {
       await admin.call('FLUSHALL');
       await admin.call('REPLICAOF', '127.0.0.1', '1');
-      await expect(locks.acquire('a', { waitMs: 0 })).rejects.toThrow(
-        /down: .*READONLY locks need the master/,
-      );
+      await expect(locks.acquire('a', { waitMs: 0 })).rejects.toThrow(/down: READONLY You can't write/);
     } finally {
       await admin.call('REPLICAOF', 'NO', 'ONE');
       await locks.close();

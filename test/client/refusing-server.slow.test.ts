@@ -40,7 +40,7 @@ describe.skipIf(!oracleAvailable)('over redis-server (needs redis-server)', () =
     'acquiring a first lock on a read-only replica fails with READONLY (shared lock: %s)',
     async (shared) => {
       await admin.call('REPLICAOF', '127.0.0.1', '1');
-      expect(await attempt({ waitMs: 0 }, {}, shared)).toContain('READONLY locks need the master');
+      expect(await attempt({ waitMs: 0 }, {}, shared)).toContain("down: READONLY You can't write");
     },
   );
 

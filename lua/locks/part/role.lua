@@ -2,6 +2,8 @@
 -- role of their own, and aren't refused.
 local function refuse_replica(role)
   if role == 'slave' or role == 'replica' then
+    -- A write that changes nothing gets a read-only replica's own error, which starts with READONLY, as clients expect.
+    redis.call('HDEL', KEYS[1], '')
     error('READONLY locks need the master, and this server is a replica', 0)
   end
 end

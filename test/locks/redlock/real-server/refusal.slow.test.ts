@@ -51,6 +51,15 @@ const FAULTY_SERVERS: readonly (readonly [string, (cleanups: Cleanups) => Promis
         await replica.call('REPLICAOF', '127.0.0.1', String(master.port));
         return { client: ioredis(cleanups, replica.port) };
       },
+      /READONLY You can't write against a read only replica/,
+    ],
+    [
+      'is a replica with replica-read-only no',
+      async (cleanups) => {
+        const replica = await serverFor(cleanups, ['--replica-read-only', 'no']);
+        await replica.call('REPLICAOF', '127.0.0.1', '1');
+        return { client: ioredis(cleanups, replica.port) };
+      },
       /READONLY locks need the master, and this server is a replica/,
     ],
     [
