@@ -10,10 +10,14 @@
 
 local tagged = read_head()
 local pause_ms, new_master_since = tonumber(ARGV[3]), ARGV[4]
-local high, since, stored_until = unpack(redis.call('HMGET', KEYS[1], 'high', 'since', 'until'))
+local high, since, stored_until, why = unpack(redis.call('HMGET', KEYS[1], 'high', 'since', 'until', 'why'))
 local until_ms = now_ms() + pause_ms
 if pause_ms == 0 or not high or since == new_master_since or (tonumber(stored_until) or 0) >= until_ms then
   return tagged('unchanged')
 end
 redis.call('HSET', KEYS[1], 'until', string.format('%.0f', until_ms))
+-- With the cause of an earlier precaution, clients would advise ending this pause as if the server were new.
+if why == 'emptied' or why == 'evicted' then
+  redis.call('HSET', KEYS[1], 'why', 'unsure')
+end
 return tagged('retired')

@@ -5,12 +5,13 @@ import { Redlock } from '../../../../src/redlock.ts';
 import { advanceUntilSettled, flushPending, serviceFixture } from '../../../support/redlock/quorum.ts';
 
 /** Starts the grace period on a new master. The old one stays writable, and a client leaves it after `delayMs`. */
-async function leaveOldMasterAfter(delayMs: number) {
+async function leaveOldMasterAfter(delayMs: number, earlierCause?: string) {
   const { trueClock, nodes } = serviceFixture(2);
   const [oldMaster, newMaster] = [nodes[0]!, nodes[1]!];
   const locksOn = (instance: InternalInstance) => new Redlock([instance], { world: newMaster.world });
   const [staying, moved] = [locksOn(oldMaster.instance), locksOn(newMaster.instance)];
   for (const locks of [staying, moved]) await locks.using('job', () => {});
+  if (earlierCause) oldMaster.engine.call('HSET', 'lock:record', 'why', earlierCause);
   await newMaster.engine.failover();
   await expect(moved.tryAcquire('job')).rejects.toThrow('grace period');
   trueClock.advance(delayMs);
@@ -43,6 +44,16 @@ it.each([0, 13_000, 20_000, 60_000])(
     await advanceUntilSettled(trueClock, tokens, 250);
     const [stale, fresh] = await tokens;
     expect(stale).toBeLessThan(fresh!);
+  },
+);
+
+it.each(['emptied', 'evicted'])(
+  "the pause isn't blamed on an earlier one whose cause was '%s'",
+  async (why) => {
+    const { trueClock, staying } = await leaveOldMasterAfter(0, why);
+    const refusal = expect(staying.tryAcquire('job')).rejects.toThrow('may have restarted or failed over');
+    await advanceUntilSettled(trueClock, refusal, 250);
+    await refusal;
   },
 );
 
