@@ -19,7 +19,7 @@ import type { ReplyListener, RequestBatcher } from '../instance/request-batcher.
 import type { Failure } from '../message/answer.ts';
 import type { LockValues } from '../message/lock-value.ts';
 import type { RestartPolicy } from '../message/restart-policy.ts';
-import type { Settings } from '../option.ts';
+import { instanceTimeoutOf, type Settings } from '../option.ts';
 import {
   type Admission,
   createServerList,
@@ -203,6 +203,10 @@ export class OverlapCheck {
     return () => void this.#waiting.delete(callback);
   }
 
+  get isUnanswered(): boolean {
+    return this.#exchange?.replies.some(Boolean) === false;
+  }
+
   /** Decides with the replies so far. Later ones still count when they arrive. */
   stopWaiting(): void {
     if (this.#exchange?.isFinished === false) this.#finish(this.#exchange);
@@ -345,13 +349,15 @@ export class OverlapCheck {
   #finishIfAnswered(): void {
     const { batchers, quorum, settings } = this.context;
     if (this.#exchange?.isFinished !== false) return;
-    const { awaited, replies } = this.#exchange;
+    const { awaited, replies, tookMs, leaseMs } = this.#exchange;
     const list = this.#createList(replies);
     const hasReply = awaited.size === 0 || replies.some(Boolean);
     // After an outage that has outlasted the lease, every server counts as unresponsive until its first reply.
     const hasLapsed = this.#wasAdmitted && this.#listAnnounced(settings.world.monotonicMs()).length === 0;
+    // So do servers that are all far away.
+    const needsAny = hasLapsed || tookMs >= instanceTimeoutOf(settings, leaseMs);
     const hasAllReplies =
-      hasReply && !awaited.values().some((index) => hasLapsed || batchers[index]!.health.isResponsive);
+      hasReply && !awaited.values().some((index) => needsAny || batchers[index]!.health.isResponsive);
     if (hasAllReplies || isQuorum(quorum, replies.filter((each) => showsAdmitted(each, list)).length))
       this.stopWaiting();
   }

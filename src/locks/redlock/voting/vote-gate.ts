@@ -92,6 +92,14 @@ export class VoteGate implements TimedOperation {
 
   onDue(): void {
     if (this.#stopWaitingForCheck === undefined) this.#awaitsSharedServers = false;
+    // An exchange that began after the grants needs a whole round trip, which can take longer than this timer.
+    else if (
+      isQuorum(this.#context.quorum, this.#granted.length) &&
+      this.#context.overlapCheck?.isUnanswered
+    ) {
+      this.#startTimer();
+      return;
+    }
     this.#context.overlapCheck?.stopWaiting();
     this.#onChecked();
   }

@@ -11,6 +11,7 @@ import {
   type RedlockOptions,
 } from '../../../../src/redlock.ts';
 import { quickRuns } from '../../../support/quick-sample.ts';
+import { NetworkLink } from '../../../support/redlock/network.ts';
 import { type Node, quorumFixture } from '../../../support/redlock/quorum.ts';
 import { allowWarning, captureWarnings } from '../../../support/warnings.ts';
 import { runParameters } from '../../deployment.ts';
@@ -585,4 +586,17 @@ describe('if a conflicting client has taken a lock while a service was cut off',
       expect(stray.signal.reason.message).toContain('conflicting setup');
     },
   );
+});
+
+it.each([260, 450])("a process's first call needn't wait if its servers are %i ms away", async (delayMs) => {
+  const { clock, nodes, prefix, start, lock } = fixture();
+  await lock(start('abc'));
+  const startFar = () =>
+    new Redlock(
+      nodes.slice(0, 3).map((node) => new NetworkLink(clock, node, delayMs).instance),
+      { clock, prefix },
+    );
+  expect(await clock.advanceUntil(startFar().tryAcquire('order'))).toMatchObject({ isHeld: true });
+  const job = startFar().runOnce('report', { periodMs: 60_000 }, () => {});
+  expect(await clock.advanceUntil(job)).toMatchObject({ ran: true });
 });
