@@ -12,7 +12,7 @@ import type { Sandbox } from '../schedule/sandbox.ts';
 
 const MAX_QUOTED_LENGTH = 200;
 const RESET_STATE_ADVICE =
-  '`setup` runs before every schedule and must reset everything that the callers change: caches, counters, mocks and database rows. `restoreDatabase: true` resets rows and sequences.';
+  '`setup` runs before every schedule and must reset everything that the callers change: caches, counters, mocks and database rows, including those in the table of a SQL fence. `restoreDatabase: true` resets rows and sequences.';
 
 /** Thrown if two runs of the same schedule differ. */
 export class NotRepeatableError extends Error {}
