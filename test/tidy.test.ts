@@ -146,7 +146,7 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'client/bun/adapter.ts connectionsByClient':
     "one entry for each of the user's clients, shared by all locks",
   'client/node-redis/outage.ts requestsByClient': "one entry for each of the user's clients, held weakly",
-  'client/node-redis/handoff.ts nodeRedisHandoffs': 'counts the messages on a channel of the process',
+  'client/node-redis/on-disk.ts nodeRedisHandoffs': 'counts the messages on a channel of the process',
   'client/transport/connection.ts sentByConnection': 'one entry for each connection, held weakly',
   'client/transport/connection.ts connectionsByClient':
     "one entry for each of the user's clients, held weakly",

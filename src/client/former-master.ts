@@ -1,5 +1,4 @@
 /** Reaches the master that a Sentinel client has left, which other clients may still be using (see lua/locks/retire.lua). */
-
 import type { InternalInstance } from './internal-instance.ts';
 import { fetchServerKeys } from './server-key.ts';
 import { type OpenConnection, sendOnNewConnection } from './server-probe.ts';

@@ -5,7 +5,6 @@
  * they count its reply. So each lock script also returns the identity of the server that ran it, and a new identity is
  * reported as a reconnect. A standalone client doesn't resend commands, and a cluster client does so like ioredis's.
  */
-
 import { createServerQueries } from './appendfsync.ts';
 import { connectionWatchOf } from './connection-watch.ts';
 import type { InternalInstance } from './internal-instance.ts';

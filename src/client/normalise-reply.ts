@@ -5,11 +5,8 @@
  * bigints.
  */
 export function toNumber(value: unknown): number {
-  if (typeof value === 'string' && value !== '') return Number(value);
-  if (typeof value === 'number') return value;
-  if (typeof value === 'bigint') return Number(value);
-  const text = textOf(value);
-  return text === undefined || text === '' ? Number.NaN : Number(text);
+  if (typeof value === 'number' || typeof value === 'bigint') return Number(value);
+  return Number(textOf(value) || Number.NaN);
 }
 
 export function textOf(value: unknown): string | undefined {

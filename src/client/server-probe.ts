@@ -4,7 +4,6 @@
  * The probe has its own connection. Failed attempts on the user's client would count towards its limit on retries,
  * and make it reject the application's commands sooner.
  */
-
 import { whenAborted } from '../base/event-loop.ts';
 import type { World } from '../base/world.ts';
 import type { ConnectionWatch } from './connection-watch.ts';

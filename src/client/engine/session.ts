@@ -67,18 +67,11 @@ export function subscribe(core: Core, channel: string, onMessage: (message: stri
   const session = core.clients.open({
     ...IN_PROCESS_PEER,
     push: (reply) => {
-      const text = isPush(reply) ? reply.items[PAYLOAD_INDEX] : undefined;
+      // Only pub/sub messages have `items`, among the replies that a subscribed session receives.
+      const text = (reply as Partial<Push> | null)?.items?.[PAYLOAD_INDEX];
       if (typeof text === 'string') onMessage(toText(text));
     },
   });
   core.pubsub.subscribe(session, fromText(channel));
   return () => core.clients.close(session);
-}
-
-/**
- * Whether a reply is a pub/sub message. Checking for `items` is enough, because a subscribed session receives no other
- * reply with that property.
- */
-function isPush(reply: Reply): reply is Push {
-  return typeof reply === 'object' && reply !== null && 'items' in reply;
 }

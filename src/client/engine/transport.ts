@@ -1,5 +1,4 @@
 /** Runs scripts and functions on an embedded engine. */
-
 import { stringsToBuffers, toRawCommand } from '../transport/raw.ts';
 import type { Script } from '../transport/script.ts';
 import { type Operands, ScriptCall, type ScriptCommand, type Transport } from '../transport/sender.ts';

@@ -5,7 +5,6 @@
  * same value has the same database and key prefix, and its server has this one's data. A different run ID then shows that it is
  * another server. An address that balances over unrelated masters fails the first test, and a server that is only slow the second.
  */
-
 import type { World } from '../../base/world.ts';
 import type { InternalInstance } from '../internal-instance.ts';
 import { MismatchedReply } from '../mismatched-reply.ts';

@@ -15,6 +15,7 @@ import { rawTransport } from '../transport/raw.ts';
 import { createEvaluate, type Transport } from '../transport/sender.ts';
 import { hasLibraryMethod } from '../transport/stock-method.ts';
 import { addressOf, findHost, locate } from './address.ts';
+import type { NodeAddress } from './internals.ts';
 import {
   commandOptionsOf,
   hidesItsClient,
@@ -31,7 +32,6 @@ import {
   createReconnectWatcher,
   createSend,
   type NodeRedisClient,
-  type NodeRedisSocket,
   type PlainClient,
 } from './plain-client.ts';
 import {
@@ -43,8 +43,8 @@ import {
 } from './subscription.ts';
 import { isWrapped, nodeRedisTransport } from './transport.ts';
 
-type Cluster = NodeRedisClient & ClientCluster & { readonly masters?: readonly NodeRedisSocket[] };
-type SentinelClient = NodeRedisClient & { getMasterNode?(): NodeRedisSocket | undefined };
+type Cluster = NodeRedisClient & ClientCluster & { readonly masters?: readonly NodeAddress[] };
+type SentinelClient = NodeRedisClient & { getMasterNode?(): NodeAddress | undefined };
 
 /** The command timeout that version 6 applies unless the user sets one. */
 const DEFAULT_TIMEOUT_MS = 5_000;

@@ -17,15 +17,21 @@ export interface CommandOptions {
 export interface NodeAddress {
   readonly host?: string;
   readonly port?: number;
+  readonly path?: string;
+  readonly tls?: boolean;
 }
 
 export interface ClientOptions {
+  readonly url?: string;
+  readonly socket?: NodeAddress;
+  readonly database?: number;
+  readonly credentialsProvider?: { readonly type?: string };
   readonly keyPrefix?: Operand;
   readonly disableOfflineQueue?: boolean;
   readonly commandOptions?: CommandOptions;
   readonly name?: string;
   readonly sentinelRootNodes?: readonly NodeAddress[];
-  readonly rootNodes?: readonly { readonly url?: string; readonly socket?: NodeAddress }[];
+  readonly rootNodes?: readonly ClientOptions[];
   /** A cluster's options for its nodes. */
   readonly defaults?: ClientOptions;
 }

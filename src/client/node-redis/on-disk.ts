@@ -1,4 +1,5 @@
 /** Implements `waitForDisk` on node-redis. A script and its WAITAOF must use the same connection. */
+import { subscribe } from 'node:diagnostics_channel';
 import type { Send } from '../direct-command.ts';
 import type { Instance } from '../instance.ts';
 import { fetchServerKeys } from '../server-key.ts';
@@ -6,8 +7,7 @@ import { rawTransport } from '../transport/raw.ts';
 import { createEvaluate, type Transport } from '../transport/sender.ts';
 import { addSharedListener } from '../transport/shared-listener.ts';
 import { createEvaluateOnDisk, withSingleConnection } from '../wait-aof.ts';
-import { countNodeRedisHandoffs } from './handoff.ts';
-import { unwrapView, withSingleClient } from './internals.ts';
+import { HANDOFF_CHANNEL, unwrapView, withSingleClient } from './internals.ts';
 import {
   createReconnectWatcher,
   createSend,
@@ -70,4 +70,16 @@ export function evaluateOnDiskOf(client: PlainClient, transport: Transport, send
     },
     countHandoffs: countNodeRedisHandoffs,
   });
+}
+
+const nodeRedisHandoffs = { count: 0, isSubscribed: false };
+
+/**
+ * Counts the silent switches to a new connection that follow Redis Cloud's MOVING notification. It counts those of all
+ * node-redis clients in the process, because pools and Sentinel clients hide their connections.
+ */
+function countNodeRedisHandoffs(): number {
+  if (!nodeRedisHandoffs.isSubscribed) subscribe(HANDOFF_CHANNEL, () => nodeRedisHandoffs.count++);
+  nodeRedisHandoffs.isSubscribed = true;
+  return nodeRedisHandoffs.count;
 }

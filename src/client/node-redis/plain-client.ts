@@ -19,19 +19,7 @@ export interface NodeRedisClient {
 /** A client with one connection. */
 export interface PlainClient extends NodeRedisClient, SingleClient {
   readonly isReady?: boolean;
-  readonly options?: SingleClient['options'] & {
-    readonly url?: string;
-    readonly database?: number;
-    readonly socket?: NodeRedisSocket;
-  };
   sendCommand(args: string[], options?: object): Promise<unknown>;
-}
-
-export interface NodeRedisSocket {
-  readonly host?: string;
-  readonly port?: number;
-  readonly path?: string;
-  readonly tls?: boolean;
 }
 
 export function createSend(client: PlainClient, send: Send = (args) => client.sendCommand([...args])): Send {

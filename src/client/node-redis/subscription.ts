@@ -2,7 +2,6 @@
  * Opens subscriber connections with node-redis. Each is a duplicate of the user's client, connected to the server that
  * owns the channel. The trial connection of direct-command.ts is opened the same way.
  */
-
 import type { ProbeConnection } from '../direct-command.ts';
 import { fetchServerKey } from '../server-key.ts';
 import {
@@ -15,6 +14,7 @@ import {
 } from '../subscriber.ts';
 import { slotOf } from '../transport/key-slot.ts';
 import type { Transport } from '../transport/sender.ts';
+import type { ClientOptions } from './internals.ts';
 import { withSingleClient } from './internals.ts';
 import { isSentinel, isVersion4 } from './kind.ts';
 
@@ -22,7 +22,7 @@ type OnMessage = (message: string, channel: string) => void;
 
 /** A client with one connection. */
 export interface SingleClient {
-  readonly options?: { readonly socket?: object; readonly credentialsProvider?: { readonly type?: string } };
+  readonly options?: ClientOptions;
   duplicate(overrides: object): SubscribingClient;
   on(event: string, listener: () => void): unknown;
   off(event: string, listener: () => void): unknown;

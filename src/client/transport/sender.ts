@@ -6,7 +6,6 @@
  * was QUIT. So the first call on each connection sends the source. The next calls needn't wait for its reply, because a
  * server runs the commands of one connection in order.
  */
-
 import { isError } from '../../base/error.ts';
 import { type Connection, forgetAllSent, forgetSent, markSent } from './connection.ts';
 import type { Script } from './script.ts';

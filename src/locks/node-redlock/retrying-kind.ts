@@ -34,11 +34,13 @@ export class RetryingKind extends ExclusiveKind {
   constructor(caller: Caller, retryPolicy: RetryPolicy, turn: Turn | undefined) {
     const isSingle = caller.keys.length === 1;
     const usesQueue = isSingle && caller.options.waitMs > 0;
-    super(caller, { queue: usesQueue ? mutexQueueOf(caller) : undefined, turn });
+    const localQueueNames = isSingle
+      ? undefined
+      : [JSON.stringify(caller.keys.map(({ channel }) => channel))];
+    super(caller, { queue: usesQueue ? mutexQueueOf(caller) : undefined, localQueueNames, turn });
     this.#usesQueue = usesQueue;
     this.retryDelayMs = retryPolicy.meanDelayMs;
     this.#retryPolicy = retryPolicy;
-    if (!isSingle) this.localQueueNames = [JSON.stringify(this.channels)];
   }
 
   protected override get maxRetryDelayMs(): number {

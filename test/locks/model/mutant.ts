@@ -1,5 +1,4 @@
 /** Broken variants of the locks: mechanical mutants of the Lua scripts, and safeguards that are removed by hand. */
-
 import { createScript } from '../../../src/client/transport/script.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { loadScripts, type ScriptName, type Scripts } from '../../../src/locks/redlock/script/scripts.ts';

@@ -1,5 +1,4 @@
 /** The lock scripts with fragments replaced, for mutants. */
-
 import { createScript } from '../../../src/client/transport/script.ts';
 import { loadScripts, type ScriptName, type Scripts } from '../../../src/locks/redlock/script/scripts.ts';
 

@@ -4,13 +4,13 @@ import type { AsyncContext } from '../../../base/host/host.ts';
 import { slotOf } from '../../../client/transport/key-slot.ts';
 import type { TransferTicket } from '../hold/ticket.ts';
 import { AdoptedKind } from '../kind/adopted.ts';
+import type { ExclusiveParams } from '../kind/exclusive.ts';
 import { ExclusiveKind } from '../kind/exclusive.ts';
 import { FairKind } from '../kind/fair.ts';
 import type { LockKind } from '../kind/lock-kind.ts';
 import { MultiResourceKind } from '../kind/multi-resource.ts';
 import { ReadLockKind } from '../kind/read-lock.ts';
 import { ReaderAllowance } from '../kind/reader-allowance.ts';
-import { GateKind } from '../kind/semaphore/gate.ts';
 import { type PermitHints, Permits } from '../kind/semaphore/permits.ts';
 import { SemaphoreKind } from '../kind/semaphore/semaphore.ts';
 import { SharedStates } from '../kind/shared-state.ts';
@@ -75,18 +75,24 @@ export class LockKinds {
     { keys, options, retryPolicy, transferTicket }: LockRequest,
     turn: Turn | undefined,
   ): LockKind {
-    const waits = options.waitMs > 0;
     if (transferTicket !== undefined) return new AdoptedKind(caller, transferTicket);
     if (retryPolicy !== undefined) return retryPolicy.createKind(caller, turn);
-    if (caller.purpose === 'gate') return new GateKind(caller);
+    // A semaphore's gate (several-permits.ts) is a mutex, but another one than the mutex with the semaphore's name.
+    if (caller.purpose === 'gate')
+      return createMutex(caller, { localQueueNames: [`the gate of ${caller.resources[0]}`] });
     if (options.permits > 0) return new SemaphoreKind(caller, this.#permits);
     if (options.shared) return new ReadLockKind(caller, this.#readerAllowances);
     if (options.fair) return new FairKind(caller);
-    if (keys.length > 1 && waits) return new MultiResourceKind(caller);
-    // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
-    const usesQueue = waits && !caller.context.settings.waitForDisk;
-    return new ExclusiveKind(caller, { queue: usesQueue ? mutexQueueOf(caller) : undefined, turn });
+    return keys.length > 1 && options.waitMs > 0
+      ? new MultiResourceKind(caller)
+      : createMutex(caller, { turn });
   }
+}
+
+function createMutex(caller: Caller, params: ExclusiveParams): LockKind {
+  // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
+  const usesQueue = caller.options.waitMs > 0 && !caller.context.settings.waitForDisk;
+  return new ExclusiveKind(caller, { ...params, queue: usesQueue ? mutexQueueOf(caller) : undefined });
 }
 
 /** @throws RangeError if the resources are in different hash slots */

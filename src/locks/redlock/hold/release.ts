@@ -163,24 +163,15 @@ class ClaimRelease implements TimedOperation {
     const verdicts: ReleaseVerdict[] = [];
     let listeners = 0;
     for (let index = 0; index < batchers.length; index++) {
-      const { name } = batchers[index]!.instance;
+      const instance = batchers[index]!.instance.name;
       const answer = this.#answers[index];
       if (answer?.kind === 'released') listeners = Math.max(listeners, answer.subscribers);
-      if (answer !== undefined) verdicts.push(toReleaseVerdict(name, answer, resourceCount));
-      else
-        verdicts.push({ instance: name, kind: askedInstances.includes(index) ? 'unanswered' : 'not-asked' });
+      if (answer === undefined)
+        verdicts.push({ instance, kind: askedInstances.includes(index) ? 'unanswered' : 'not-asked' });
+      else if (answer.kind === 'down') verdicts.push({ instance, kind: 'down', cause: answer.cause });
+      else verdicts.push({ instance, kind: countReleased(answer) === resourceCount ? 'released' : 'gone' });
     }
     lock?.reportReleasePublished(listeners);
     this.#resolve({ wasHeld: this.#confirmationsNeeded === 0, verdicts });
   }
-}
-
-/** @param resourceCount how many resources the lock has */
-function toReleaseVerdict(
-  instance: string,
-  reply: ReleaseReply | Failure,
-  resourceCount: number,
-): ReleaseVerdict {
-  if (reply.kind === 'down') return { instance, kind: 'down', cause: reply.cause };
-  return { instance, kind: countReleased(reply) === resourceCount ? 'released' : 'gone' };
 }

@@ -14,21 +14,17 @@ export interface HealthSample {
 }
 
 export class ServerProgress {
+  /** How long the last reply took, or 0 if it was an error. */
+  lagMs = 0;
   readonly #world: World;
   #unansweredCount = 0;
   /** When a call was last sent behind many others. */
   #lastBurstAtMs: number | undefined;
   /** When the last call that was answered had been requested. */
   #answeredUpToMs: number | undefined;
-  #lagMs = 0;
 
   constructor(world: World) {
     this.#world = world;
-  }
-
-  /** How long the last reply took, or 0 if it was an error. */
-  get lagMs(): number {
-    return this.#lagMs;
   }
 
   /** Whether a request made at this time belongs to a burst, and the server hasn't passed it yet. */
@@ -45,11 +41,11 @@ export class ServerProgress {
   onReply({ batch, requestedAtMs }: HealthSample, isError: boolean, nowMs: number): void {
     this.#unansweredCount = Math.max(0, this.#unansweredCount - batch.length);
     this.#answeredUpToMs = requestedAtMs;
-    this.#lagMs = isError ? 0 : nowMs - requestedAtMs;
+    this.lagMs = isError ? 0 : nowMs - requestedAtMs;
   }
 
   onReconnect(): void {
     this.#unansweredCount = 0;
-    this.#lagMs = 0;
+    this.lagMs = 0;
   }
 }

@@ -19,16 +19,12 @@ import { ExclusiveKind, type RoundRequest } from './exclusive.ts';
 const MAX_SPLIT_VOTE_RETRIES = 3;
 
 export class AdoptedKind extends ExclusiveKind {
-  /**
-   * Empty, so that the adopter skips this process's LocalQueue. Waiting there would be pointless, because the callers
-   * in it can't get the lock until the adopter has released it.
-   */
-  protected override localQueueNames: readonly string[] = [];
   protected override readonly keepsTurnWhileHeld = false;
   readonly #transferTicket: TransferTicket;
 
   constructor(caller: Caller, ticket: TransferTicket) {
-    super(caller);
+    // The adopter skips this process's LocalQueue, because the callers in it can't get the lock until it has been released.
+    super(caller, { localQueueNames: [] });
     this.#transferTicket = ticket;
     caller.splitVotes.allowRechecks(MAX_SPLIT_VOTE_RETRIES);
   }

@@ -36,6 +36,8 @@ export interface ExclusiveParams {
   readonly queue?: LockQueue | undefined;
   /** Channels to listen on besides those of the resources. */
   readonly otherChannels?: readonly string[];
+  /** The names of the queues in this process in which the caller waits for its turn. By default, those of its resources. */
+  readonly localQueueNames?: readonly string[] | undefined;
   /** The turn that the fast path has already taken. */
   readonly turn?: Turn | undefined;
 }
@@ -45,8 +47,7 @@ export class ExclusiveKind implements LockKind {
   protected readonly caller: Caller;
   protected readonly context: QuorumContext;
   protected readonly waiter: Waiter;
-  /** The names of the queues in this process in which the caller waits for its turn. */
-  protected localQueueNames: readonly string[];
+  protected readonly localQueueNames: readonly string[];
   /** Whether the next caller in this process must wait until this lock has ended, and not only until it is acquired. */
   protected readonly keepsTurnWhileHeld: boolean = true;
   /** See `RetryWait.retryDelayMs`. */
@@ -56,12 +57,12 @@ export class ExclusiveKind implements LockKind {
   #turn: Turn | undefined;
   #hasBlockedReaders = false;
 
-  constructor(caller: Caller, { queue, otherChannels = [], turn }: ExclusiveParams = {}) {
+  constructor(caller: Caller, { queue, otherChannels = [], localQueueNames, turn }: ExclusiveParams = {}) {
     const { services, keys, options } = caller;
     this.caller = caller;
     this.context = caller.context;
     this.channels = [...keys.map(({ channel }) => channel), ...otherChannels];
-    this.localQueueNames = keys.map(({ resource }) => resource);
+    this.localQueueNames = localQueueNames ?? keys.map(({ resource }) => resource);
     this.waiter = new Waiter(services, { ttlMs: options.ttlMs, channels: this.channels, queue });
     this.setTurn(turn ?? (options.waitMs === 0 ? NO_TURN : undefined));
   }

@@ -8,11 +8,11 @@ const READERS_PER_GRANT = 16;
 
 export class ReaderAllowance {
   /** How many more readers may ask without waiting for their turn. */
-  #count: number | 'unlimited' = 'unlimited';
+  #count = Number.POSITIVE_INFINITY;
 
   trySpend(): boolean {
     if (this.#count === 0) return false;
-    if (this.#count !== 'unlimited') this.#count--;
+    this.#count--;
     return true;
   }
 
@@ -21,6 +21,6 @@ export class ReaderAllowance {
   }
 
   recordGrant(): void {
-    if (this.#count !== 'unlimited') this.#count += READERS_PER_GRANT;
+    this.#count += READERS_PER_GRANT;
   }
 }

@@ -123,7 +123,7 @@ export class SlotRecordKeys {
   }
 
   slotOf(key: string): number {
-    return slotOf(key, this.#clientKeyPrefix);
+    return slotOf(this.#clientKeyPrefix + key);
   }
 
   /** Returns the key of the restart-tracking record that is in the same hash slot as `key`. */

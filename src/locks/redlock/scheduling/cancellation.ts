@@ -68,13 +68,11 @@ export class Cancellations {
   }
 
   #listen(signal: AbortSignal, callback: () => void): () => void {
-    let callbacks = this.#bySignal.get(signal);
-    if (callbacks === undefined) {
-      const listening = new Callbacks();
-      signal.addEventListener('abort', () => listening.callAll(), { once: true });
-      this.#bySignal.set(signal, listening);
-      callbacks = listening;
-    }
+    const known = this.#bySignal.get(signal);
+    if (known !== undefined) return known.add(callback);
+    const callbacks = new Callbacks();
+    signal.addEventListener('abort', () => callbacks.callAll(), { once: true });
+    this.#bySignal.set(signal, callbacks);
     return callbacks.add(callback);
   }
 }

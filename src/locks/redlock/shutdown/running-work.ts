@@ -13,16 +13,12 @@ interface RunningCallback {
 
 export class RunningWork {
   /** How many calls are waiting for a lock. */
-  #acquisitionCount = 0;
+  acquisitionCount = 0;
   readonly #locks = new LinkedList<HeldLock>();
   readonly #callbacks = new LinkedList<RunningCallback>();
   /** The callbacks that have called `close`, and so may be waiting for the others. */
   readonly #closingCallbacks = new Set<RunningCallback>();
   readonly #conditions: { readonly isMet: () => boolean; readonly resolve: () => void }[] = [];
-
-  get acquisitionCount(): number {
-    return this.#acquisitionCount;
-  }
 
   get lockCount(): number {
     return this.#locks.size;
@@ -37,11 +33,11 @@ export class RunningWork {
   }
 
   addAcquisition(): void {
-    this.#acquisitionCount++;
+    this.acquisitionCount++;
   }
 
   removeAcquisition(): void {
-    this.#acquisitionCount--;
+    this.acquisitionCount--;
     this.#checkConditions();
   }
 

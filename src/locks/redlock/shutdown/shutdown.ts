@@ -1,12 +1,10 @@
 /** Closes a Redlock, in the phases that `Phase` lists. */
-
 import type { Duration } from '../../../base/input/duration.ts';
 import { createUnavailable, type LockUnavailable } from '../error.ts';
 import type { HeldLock } from '../hold/held-lock.ts';
 import { lockScopes } from '../hold/scope.ts';
 import { instanceTimeoutOf } from '../option.ts';
 import { sleep, wakerOf } from '../scheduling/sleep.ts';
-import { TimeLimit } from '../scheduling/time-limit.ts';
 import type { SharedServices } from '../wait/caller.ts';
 import type { RunningWork } from './running-work.ts';
 
@@ -36,6 +34,14 @@ export interface CloseTerms {
   readonly drainMs?: number | undefined;
   readonly timeoutMs?: number | undefined;
   readonly waitForLocks?: boolean;
+}
+
+/** A time limit for one wait, which can be shortened while the wait is in progress. */
+interface TimeLimit {
+  /** Resolves when the work is done or the time is up. */
+  readonly whenFinished: Promise<void>;
+  /** Finishes the wait this long from now at the latest. */
+  shortenTo(ms: number): void;
 }
 
 /** The phases, in their order. */
@@ -217,6 +223,12 @@ export class Shutdown {
   }
 
   #waitAtMost(ms: number, isMet: () => boolean): TimeLimit {
-    return new TimeLimit(this.#services.context.settings.world, ms, this.#work.until(isMet));
+    const { world } = this.#services.context.settings;
+    const { promise: whenFinished, resolve } = Promise.withResolvers<void>();
+    const shortenTo = (leftMs: number) =>
+      void sleep(world, leftMs, undefined, wakerOf(whenFinished)).then(resolve);
+    void this.#work.until(isMet).then(resolve);
+    shortenTo(ms);
+    return { whenFinished, shortenTo };
   }
 }

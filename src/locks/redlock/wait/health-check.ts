@@ -45,13 +45,8 @@ export async function checkHealth(
     void lock.release();
   } catch (error) {
     const silence = { kind: 'timed-out', afterMs: TIMEOUT_MS } as const;
-    if (timeout.signal.aborted)
-      return describe(
-        toVerdicts(
-          context,
-          batchers.map(({ health }) => health.describeFailure(TIMEOUT_MS) ?? silence),
-        ),
-      );
+    const findFailures = () => batchers.map(({ health }) => health.describeFailure(TIMEOUT_MS) ?? silence);
+    if (timeout.signal.aborted) return describe(toVerdicts(context, findFailures()));
     if (!(error instanceof LockUnavailable) || error.verdicts.length === 0)
       return { isReady: false, cause: (error as Error).message, remainingMs: undefined };
     return describe(error.verdicts);

@@ -1,5 +1,4 @@
 /** Delays between rounds: exponential backoff with full jitter, or the user's own function. */
-
 import { toMs } from '../../../base/input/duration.ts';
 import type { World } from '../../../base/world.ts';
 import type { Backoff, RetryDelay } from '../option.ts';

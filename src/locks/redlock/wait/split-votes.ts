@@ -25,11 +25,12 @@ interface Sighting {
 }
 
 export class SplitVotes {
+  /** How many attempts in a row ended in a split vote. */
+  count = 0;
   readonly #context: QuorumContext;
   readonly #ttlMs: number;
   /** The rivals of the last round, by lock value. */
   #sightings: ReadonlyMap<string, Sighting> | undefined;
-  #count = 0;
   #rechecksLeft = 0;
   #roundTripMs = 0;
   #goesFirst = false;
@@ -38,11 +39,6 @@ export class SplitVotes {
   constructor(context: QuorumContext, ttlMs: number) {
     this.#context = context;
     this.#ttlMs = ttlMs;
-  }
-
-  /** How many attempts in a row ended in a split vote. */
-  get count(): number {
-    return this.#count;
   }
 
   get hasRechecksLeft(): boolean {
@@ -76,12 +72,12 @@ export class SplitVotes {
 
   /** Whether the round only asked the wrong instances: one refused, another failed, and nothing was granted. */
   get retriesAtOnce(): boolean {
-    return this.#count === 1 && !this.#hadGrant;
+    return this.count === 1 && !this.#hadGrant;
   }
 
   /** Whether the last round was a split vote, after which this contender goes first. */
   get hasWonTieBreak(): boolean {
-    return this.#count > 0 && this.#goesFirst;
+    return this.count > 0 && this.#goesFirst;
   }
 
   /** Records a lost round. */
@@ -95,7 +91,7 @@ export class SplitVotes {
 
   /** @param goesFirst breaks the tie: it should be true for one of the contenders */
   record(isSplit: boolean, roundTripMs: number, goesFirst: boolean): void {
-    this.#count = isSplit ? this.#count + 1 : 0;
+    this.count = isSplit ? this.count + 1 : 0;
     this.#roundTripMs = roundTripMs;
     this.#goesFirst = goesFirst;
   }
@@ -105,9 +101,9 @@ export class SplitVotes {
    * the one that got the first server retries at once, and the others leave it time to win.
    */
   extraDelayMs(): number {
-    if (this.#count === 0 || this.#roundTripMs === 0) return 0;
+    if (this.count === 0 || this.#roundTripMs === 0) return 0;
     const random = this.#context.settings.world.random();
-    const roundTrips = this.#goesFirst ? (this.#count - 1) * random : 1.5 + this.#count * random;
+    const roundTrips = this.#goesFirst ? (this.count - 1) * random : 1.5 + this.count * random;
     return Math.min(roundTrips * this.#roundTripMs, MAX_POLL_INTERVAL_MS);
   }
 

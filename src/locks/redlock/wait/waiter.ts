@@ -20,16 +20,16 @@ export interface WaiterParams {
 export class Waiter {
   /** A wake-up during a round sets it, so that the next wait ends immediately. */
   readonly wakeFlag = new WakeFlag();
+  /**
+   * The value of the last release seen. It filters out duplicates, because several instances may publish the same
+   * release.
+   */
+  lastReleasedValue = '';
   readonly #services: SharedServices;
   readonly #params: WaiterParams;
   #queueEntry: QueueEntry | undefined;
   #inboxSubscription: Subscription | undefined;
   #broadcastSubscription: Subscription | undefined;
-  /**
-   * The value of the last release seen. It filters out duplicates, because several instances may publish the same
-   * release.
-   */
-  #lastReleasedValue = '';
   /** How many duplicates have been filtered out since the last round began. */
   #duplicateCount = 0;
 
@@ -53,10 +53,6 @@ export class Waiter {
     return (this.#broadcastSubscription ?? this.#inboxSubscription)?.isConfirmedByQuorum === true;
   }
 
-  get lastReleasedValue(): string {
-    return this.#lastReleasedValue;
-  }
-
   /** Call this before a round, whose answers will reflect the releases so far. */
   forgetWakeUps(): void {
     this.wakeFlag.clear();
@@ -69,7 +65,7 @@ export class Waiter {
    */
   wakeOnDuplicateRelease(): void {
     // The next duplicate then counts as a new release.
-    this.#lastReleasedValue = '';
+    this.lastReleasedValue = '';
     if (this.#duplicateCount > 0) this.wakeFlag.set();
   }
 
@@ -126,9 +122,9 @@ export class Waiter {
 
   #openBroadcasts(): Subscription {
     const onMessage = (value: string) => {
-      if (value === this.#lastReleasedValue) this.#duplicateCount++;
+      if (value === this.lastReleasedValue) this.#duplicateCount++;
       else this.wakeFlag.set();
-      this.#lastReleasedValue = value;
+      this.lastReleasedValue = value;
     };
     this.#broadcastSubscription = this.#services.releaseFeed.subscribe(this.#params.channels, {
       onMessage,

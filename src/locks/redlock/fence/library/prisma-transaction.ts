@@ -6,7 +6,6 @@
  *
  * Prisma releases its connections by itself, so a MySQL session can't be sealed. An end guard protects it instead, as on PostgreSQL.
  */
-
 import type { Host } from '../../../../base/host/host.ts';
 import type { World } from '../../../../base/world.ts';
 import { MAX_TIMEOUT_MS } from '../../../../base/world.ts';
