@@ -7,11 +7,13 @@
  * 3. After a refusal, wait until the lock may be free or is handed over. Then repeat, until `waitMs` has passed.
  */
 
+import { causeOf } from '../error.ts';
 import type { LockKind } from '../kind/lock-kind.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import { sleep } from '../scheduling/sleep.ts';
 import type { Grant } from '../voting/grant.ts';
 import type { RoundRunner } from '../voting/round-runner.ts';
+import { UnprovenVote } from '../voting/vote-gate.ts';
 import type { Caller } from '../wait/caller.ts';
 
 /**
@@ -78,8 +80,10 @@ async function attempt(caller: Caller, kind: LockKind, lost?: RoundRunner): Prom
     caller.recordRound(runner);
     if (runner.isWon) return runner;
     cancellation.throwIfCancelled();
-    // A process's first call may be too slow just because it connects and loads the scripts, so retry it.
-    const wasCold = runner.round.hasExceededBudget && caller.attempts === 1 && options.waitMs === 0;
+    // A process's first call may be too slow just because it connects, loads the scripts and compares server lists, so retry it.
+    const wasUnproven = runner.verdicts.some((each) => causeOf(each) instanceof UnprovenVote);
+    const wasCold =
+      (runner.round.hasExceededBudget || wasUnproven) && caller.attempts === 1 && options.waitMs === 0;
     const isWorthRetrying = wasCold
       ? await awaitGrantsReleased(caller, runner)
       : await services.recovery.recover(runner.verdicts, runner.claim.resources[0]!.lock);

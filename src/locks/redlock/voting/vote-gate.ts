@@ -30,7 +30,9 @@ export interface GatedRound {
   releaseGrant(instance: number): void;
 }
 
-const UNPROVEN_MESSAGE = 'another client with this prefix lists other servers, and may not use this one';
+export class UnprovenVote extends Error {
+  override message = 'another client with this prefix lists other servers, and may not use this one';
+}
 
 /** Whether a client of one server holds the lock, although this quorum could win it without that server. */
 export function isHeldAlone({ quorum }: QuorumContext, reply: Reply): reply is Held {
@@ -172,7 +174,7 @@ export class VoteGate implements TimedOperation {
     const isUnproven = [instance, ...this.#countedGaps].some(
       (each) => check?.isUnproven(each) || (this.#hasRechecked && check?.isGap(each)),
     );
-    return isUnproven ? { kind: 'down', cause: new Error(UNPROVEN_MESSAGE) } : undefined;
+    return isUnproven ? { kind: 'down', cause: new UnprovenVote() } : undefined;
   }
 
   #startTimer(): void {

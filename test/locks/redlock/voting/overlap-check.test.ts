@@ -588,12 +588,16 @@ describe('if a conflicting client has taken a lock while a service was cut off',
   );
 });
 
-it.each([260, 450])("a process's first call needn't wait if its servers are %i ms away", async (delayMs) => {
+it.each([
+  [260, 260, 260],
+  [450, 450, 450],
+  [150, 300, 450],
+])("a process's first call needn't wait if its servers are %i, %i and %i ms away", async (...delaysMs) => {
   const { clock, nodes, prefix, start, lock } = fixture();
   await lock(start('abc'));
   const startFar = () =>
     new Redlock(
-      nodes.slice(0, 3).map((node) => new NetworkLink(clock, node, delayMs).instance),
+      delaysMs.map((delayMs, index) => new NetworkLink(clock, nodes[index]!, delayMs).instance),
       { clock, prefix },
     );
   expect(await clock.advanceUntil(startFar().tryAcquire('order'))).toMatchObject({ isHeld: true });
