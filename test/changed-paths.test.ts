@@ -13,7 +13,7 @@ it.each<[string, string[], boolean]>([
   ['src/test-tools/race/explore.ts', ['test/test-tools/race', ...SOURCE_CHECKS], false],
   ['src/base/world.ts', ['test/', ...SOURCE_CHECKS], false],
   ['src/redlock.ts', SOURCE_CHECKS, true],
-  ['test/locks/backup.test.ts', ['test/locks/backup.test.ts'], false],
+  ['test/locks/long-ttl.test.ts', ['test/locks/long-ttl.test.ts'], false],
   ['README.md', ['test/docs'], false],
   ['bench/page.ts', [], false],
 ])('a change to %s selects %j', (file, filters, needsPackage) => {

@@ -50,7 +50,14 @@ it.each(MISTAKES)('the property for $test fails if $name', ({ file: name, edit: 
   const start = readFileSync(file, 'utf8').indexOf(before);
   expect(start, 'the code to mutate has changed').not.toBe(-1);
   const NODE_OPTIONS = toNodeOptions({ file, start, end: start + before.length, text });
-  const args = ['run', `test/locks/${test}.test.ts`, '--bail=1', '-t', 'a lock has one holder'];
+  const args = [
+    'run',
+    `test/locks/${test}.test.ts`,
+    '--mode=full',
+    '--bail=1',
+    '-t',
+    'a lock has one holder',
+  ];
   const { stdout, stderr } = spawnSync(process.execPath, ['node_modules/vitest/vitest.mjs', ...args], {
     cwd: ROOT,
     encoding: 'utf8',

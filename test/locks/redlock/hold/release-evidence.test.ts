@@ -22,7 +22,7 @@ import {
 } from '../../../../src/redlock.ts';
 import { createCachingEngine } from '../../../support/compile-cache.ts';
 import { sampleCases } from '../../../support/effort.ts';
-import { quickSample } from '../../../support/quick-sample.ts';
+import { quickSample, splitCases } from '../../../support/quick-sample.ts';
 import { createTrueClock } from '../../../support/redlock/quorum.ts';
 import { SEED } from '../../../support/seed.ts';
 import { captureWarnings, expectWarning } from '../../../support/warnings.ts';
@@ -169,7 +169,7 @@ describe('in a random walk of short sections', () => {
     Object.keys(KINDS).flatMap((kind) => [1, 3].map((servers) => ({ fault, kind, servers }))),
   );
 
-  it.each(quickSample(sampleCases(cases, 8), 3))(
+  it.each(splitCases([], sampleCases(cases, 8)))(
     'the holders of a $kind on $servers servers are told if, and only if, they lose it to $fault',
     async ({ fault, kind, servers }) => {
       captureWarnings('TIDELOCK_EVICTION');
@@ -192,9 +192,12 @@ describe('in a random walk of short sections', () => {
   );
 
   it.each(
-    sampleCases(
-      cases.filter(({ fault }) => fault === 'DEL'),
-      2,
+    quickSample(
+      sampleCases(
+        cases.filter(({ fault }) => fault === 'DEL'),
+        3,
+      ),
+      1,
     ),
   )(
     'no holder of a $kind on $servers servers loses it while volatile-lru is turned on and off',

@@ -53,7 +53,7 @@ export function encodeState(
 
 /**
  * Leaves out the fields of the record that mean the same as missing ones: those that are empty, and expired backups. So the
- * specification needn't say when those are swept, which ../../backup.test.ts checks.
+ * specification needn't say when those are swept, which ../../backup.slow.test.ts checks.
  */
 export function withoutIdleFields(entry: Entry, nowMs: number): Entry {
   const { type, words } = entry;

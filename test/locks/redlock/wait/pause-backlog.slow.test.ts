@@ -2,7 +2,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { type LockOptions, type LockUnavailable, Redlock } from '../../../../src/redlock.ts';
 import { createCachingEngine } from '../../../support/compile-cache.ts';
-import { quickSample } from '../../../support/quick-sample.ts';
 import { createTrueClock } from '../../../support/redlock/quorum.ts';
 import { SEED } from '../../../support/seed.ts';
 
@@ -62,12 +61,7 @@ const KINDS = [
   { kind: 'read/write lock', holdMs: 400, optionsOf: (index: number) => ({ shared: index % 4 === 0 }) },
 ];
 
-it.each(
-  quickSample(
-    KINDS.flatMap((kind) => [1, 3, 11].map((processes) => ({ ...kind, processes }))),
-    1,
-  ),
-)(
+it.each(KINDS.flatMap((kind) => [1, 3, 11].map((processes) => ({ ...kind, processes }))))(
   'a $kind that is 80% busy loses no call of $processes processes',
   async ({ holdMs, optionsOf, processes }) => {
     const calls = await createService(processes).run(100_000, holdMs, optionsOf);

@@ -2,7 +2,6 @@
 
 import { expect, it } from 'vitest';
 import { quickOrFull } from '../../../support/effort.ts';
-import { quickOrSlow } from '../../../support/quick-sample.ts';
 import { SEED } from '../../../support/seed.ts';
 import { IN_PROCESS_SETUPS, runWalk } from './setups.ts';
 
@@ -11,7 +10,7 @@ it.each(Object.entries(IN_PROCESS_SETUPS))(
   async (_name, setup) => {
     const { comparisons } = await runWalk(setup, {
       seed: Number(SEED),
-      steps: quickOrSlow(20, quickOrFull(60, 200)),
+      steps: quickOrFull(60, 200),
     });
     expect(comparisons).toBeGreaterThan(0);
   },

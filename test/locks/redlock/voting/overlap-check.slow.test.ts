@@ -10,7 +10,6 @@ import {
   Redlock,
   type RedlockOptions,
 } from '../../../../src/redlock.ts';
-import { quickRuns } from '../../../support/quick-sample.ts';
 import { NetworkLink } from '../../../support/redlock/network.ts';
 import { type Node, quorumFixture } from '../../../support/redlock/quorum.ts';
 import { allowWarning, captureWarnings } from '../../../support/warnings.ts';
@@ -290,7 +289,7 @@ describe("a quorum that needn't overlap an earlier one", () => {
           expect(later.toSorted()).toEqual(['granted', 'refused']);
         },
       ),
-      runParameters(quickRuns(20)),
+      runParameters(20),
     ));
 });
 
@@ -398,7 +397,7 @@ describe('a service is never refused for a fault of its servers', () => {
           await use(clients, 1);
         },
       ),
-      runParameters(quickRuns(20)),
+      runParameters(20),
     ));
 
   it('in a move that is announced, even if the pause is ended early', async () => {
