@@ -21,6 +21,6 @@ export const IOREDIS_REMEDIES: Remedies = {
     "Restart your process. To recover without that, and if you don't use WATCH, give the client " +
     "reconnectOnError: (error) => error.message.includes('READONLY')",
   silence:
-    "Restart your process. To recover without that, and if you don't use WATCH or blocking commands, give the client all " +
-    'of socketTimeout: 5000, commandTimeout: 10000 and autoResendUnfulfilledCommands: false',
+    "If Redis itself is healthy, restart your process. To recover without that, and if you don't use WATCH or blocking commands, " +
+    'give the client all of socketTimeout: 5000, commandTimeout: 10000 and autoResendUnfulfilledCommands: false',
 };
