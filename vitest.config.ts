@@ -10,7 +10,7 @@ import { RUN_FROM_SOURCE_FLAGS } from './test/support/source/option.ts';
 const PACKAGE = 'test/package/**';
 /** `npm run test:slow` runs these, so that `npm test` stays quick. */
 const SLOW = '*.slow.test.ts';
-/** The slow suite only includes these with `SOAK=1`, so that CI stays within its time. */
+/** These don't fit into CI's time. `npm run test:soak` runs them, as do the nightly soak and `test:changed --slow`. */
 const SOAK = '*.soak.test.ts';
 const ONLY_REDIS_7 = 'test/embedded/differential/memory/client.test.ts';
 const BUILD_FIRST = 'test/support/cli/build-first.mjs';
@@ -49,7 +49,7 @@ function listSlowTests(directory: string): readonly string[] {
     .filter((name) => name.endsWith('.test.ts'))
     .map((name) => `${directory}/${name.replaceAll('\\', '/')}`)
     .filter((path) => readFileSync(new URL(path, import.meta.url), 'utf8').includes('/quick-sample.ts'));
-  return [`${directory}/**/${SLOW}`, `${directory}/**/${SOAK}`, ...sampled];
+  return [`${directory}/**/${SLOW}`, ...sampled];
 }
 
 /** Runs the lab's tests last in their workers. The lab turns on Node's promise hooks for good, which slows down others. */
@@ -72,13 +72,15 @@ export default defineConfig(({ mode }) => {
     test: {
       name,
       include: directories.flatMap((directory) =>
-        mode === 'slow' ? listSlowTests(directory) : `${directory}/**/*.test.ts`,
+        mode === 'slow'
+          ? listSlowTests(directory)
+          : `${directory}/**/${mode === 'soak' ? SOAK : '*.test.ts'}`,
       ),
       exclude: [
         ...configDefaults.exclude,
         PACKAGE,
         ...(isComparing ? [ONLY_REDIS_7] : []),
-        ...(IS_SOAK && mode === 'slow' ? [] : [`**/${SOAK}`]),
+        ...(mode === 'soak' || mode === 'coverage' ? [] : [`**/${SOAK}`]),
         ...without.map((directory) => `${directory}/**`),
         ...(mode === 'slow' || mode === 'coverage' ? [] : [`**/${SLOW}`]),
       ],
@@ -107,7 +109,7 @@ export default defineConfig(({ mode }) => {
         ? [project('compare', COMPARING)]
         : [project('general', ['test'], [...RACE, ...CLOCK]), project('clock', CLOCK), project('race', RACE)],
       sequence: { sequencer: LabLastSequencer },
-      globalSetup: mode === 'slow' || mode === 'coverage' ? [BUILD_FIRST] : [],
+      globalSetup: ['slow', 'soak', 'coverage'].includes(mode) ? [BUILD_FIRST] : [],
       maxWorkers,
       experimental: { viteModuleRunner: false, nodeLoader: false },
       reporters: ['default', new SkipReporter()],

@@ -16,7 +16,7 @@ const { filters, needsPackage } = selectTests(files);
 console.log(
   filters.length > 0 ? `Testing ${filters.join(' ')}` : `No part with tests differs from ${revision}.`,
 );
-for (const mode of filters.length === 0 ? [] : values.slow ? ['test', 'slow'] : ['test']) {
+for (const mode of filters.length === 0 ? [] : values.slow ? ['test', 'slow', 'soak'] : ['test']) {
   const args = ['node_modules/vitest/vitest.mjs', 'run', '--mode', mode, '--passWithNoTests', ...filters];
   if (spawnSync(process.execPath, args, { stdio: 'inherit' }).status !== 0) process.exitCode = 1;
 }

@@ -282,7 +282,7 @@ describe.skipIf(!oracleAvailable)('a new server with a maxTtlMs of an hour (need
 describe.skipIf(!clusterAvailable)('a new cluster (needs redis-server and redis-cli)', () => {
   const NAMES = Array.from({ length: 30 }, (_, n) => `order:${n}`);
 
-  it.each(quickOrFull(['after'], ['before', 'after']))(
+  it.each(quickOrFull(['before'], ['before', 'after']))(
     'the command ends the wait of every hash slot, if it runs %s the first client',
     { timeout: 180_000 },
     async (when) => {

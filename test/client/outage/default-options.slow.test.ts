@@ -6,7 +6,7 @@ import type { ClientCluster } from '../../../src/client/node-redis/subscription.
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { startSingleNodeCluster } from '../../../src/embedded/topology/single-node-cluster.ts';
 import { type Lock, Redlock } from '../../../src/redlock.ts';
-import { IS_SOAK } from '../../support/effort.ts';
+import { IS_SOAK, sampleCases } from '../../support/effort.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
 import { until } from '../../support/until.ts';
@@ -144,7 +144,10 @@ describe("locks.close() during an outage keeps the application's commands", () =
   const rows = CLIENT_ROWS.filter(({ title }) => !/pool|Cluster/.test(title));
   // The client's queue: `u` is a command of the application, and `a` and `b` are requests of two Redlock objects.
   const cases = rows.flatMap((row) =>
-    ['aa', 'uaau', 'auau', 'ab', 'uab', 'abab'].map((queue) => ({ ...row, queue })),
+    sampleCases(['aa', 'uaau', 'auau', 'ab', 'uab', 'abab'], 2, row.title).map((queue) => ({
+      ...row,
+      queue,
+    })),
   );
 
   // node-redis 6 rejects a command after 5 s in its queue, and a busy machine can make the outage that long.

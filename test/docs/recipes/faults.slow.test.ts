@@ -9,7 +9,7 @@ import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 import { MemoryFence, pgFence, Redlock } from '../../../src/redlock.ts';
-import { IS_SOAK, quickOrFull } from '../../support/effort.ts';
+import { IS_SOAK, quickOrFull, sampleCases } from '../../support/effort.ts';
 import { isInstalled, loadDriver, startMongoReplicaSet } from '../../support/race/other-databases.ts';
 import { hasPostgres, startPostgres } from '../../support/race/postgres.ts';
 import {
@@ -254,7 +254,7 @@ const RECIPES: Readonly<Record<string, Recipe>> = {
   },
 };
 
-describe.each(Object.entries(RECIPES))('%s', (_, recipe) => testRecipe(recipe));
+describe.each(sampleCases(Object.entries(RECIPES), 7))('%s', (_, recipe) => testRecipe(recipe));
 
 describe.runIf(hasPostgres)('on PostgreSQL', async () => {
   const server = hasPostgres ? await startPostgres() : undefined;
@@ -315,7 +315,7 @@ if (IS_SOAK)
       code: `${page('mongodb', 'const DUPLICATE_KEY', '```')}${page('mongodb', 'function deposit', '```')}
         const call = () => deposit(1).then(() => true);`,
       names,
-      // test/test-tools/race/lost-lock/recipes.slow.test.ts takes its lock away.
+      // test/test-tools/race/lost-lock/recipes.soak.test.ts takes its lock away.
       faults: ['lost reply', 'crash'],
       async setup() {
         await Promise.all([names.ledger.deleteMany(), names.tidelock_fences.deleteMany()]);

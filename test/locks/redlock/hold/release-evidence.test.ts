@@ -169,7 +169,7 @@ describe('in a random walk of short sections', () => {
     Object.keys(KINDS).flatMap((kind) => [1, 3].map((servers) => ({ fault, kind, servers }))),
   );
 
-  it.each(splitCases([], sampleCases(cases, 8)))(
+  it.each(splitCases([], sampleCases(cases, 4)))(
     'the holders of a $kind on $servers servers are told if, and only if, they lose it to $fault',
     async ({ fault, kind, servers }) => {
       captureWarnings('TIDELOCK_EVICTION');

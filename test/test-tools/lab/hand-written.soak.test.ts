@@ -37,7 +37,7 @@ async function check(lock: HandWrittenLock, options: Parameters<typeof runSuite>
 
 const findLock = (name: string) => [...CORRECT_LOCKS, ...MISTAKEN_LOCKS].find((lock) => lock.name === name)!;
 
-it.each(sampleCases(CORRECT_LOCKS, 4).map((lock) => [lock.name, lock] as const))(
+it.each(sampleCases(CORRECT_LOCKS, 6).map((lock) => [lock.name, lock] as const))(
   'a correct lock with %s passes',
   async (_, lock) => {
     // Locks with their own adapter settings use real clients, which are ten times slower.
@@ -49,7 +49,7 @@ it.each(sampleCases(CORRECT_LOCKS, 4).map((lock) => [lock.name, lock] as const))
   FULL_TIMEOUT_MS,
 );
 
-it.each(sampleCases(MISTAKEN_LOCKS, 4).map((lock) => [lock.name, lock] as const))(
+it.each(sampleCases(MISTAKEN_LOCKS, 10).map((lock) => [lock.name, lock] as const))(
   'a lock that %s fails',
   async (_, lock) => {
     let error: Error | undefined;
