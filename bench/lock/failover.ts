@@ -1,5 +1,5 @@
 /**
- * Counts the lock calls that fail or overlap in a failover, for each client, deployment and fault, beside 0.18 and redis-semaphore.
+ * Counts the lock calls that fail or overlap in a failover, for each client, deployment and fault, beside the last release and redis-semaphore.
  * Each cell has its own servers and two application processes. This process keeps the record of who was inside each lock.
  *
  *   npm run ts -- bench/lock/failover.ts [--cells PATTERN] [--services PATTERN] [--parallel 3] [--errors]

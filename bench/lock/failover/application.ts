@@ -10,6 +10,7 @@ import pg from 'pg';
 import { createClient, createCluster, createSentinel } from 'redis';
 import { Mutex } from 'redis-semaphore';
 import { type LockClient, pgFence, Redlock } from '../../../src/redlock.ts';
+import { LAST_RELEASE } from '../../../test/locks/redlock/released/index.ts';
 import { MASTER_NAME } from '../../../test/support/redis/redis-sentinel.ts';
 import { isInstalled, loadGlide } from '../../../test/support/runtimes.ts';
 import { HASH_TAG, HOST, type Plan, type Report } from './protocol.ts';
@@ -19,7 +20,6 @@ const WORK_MS = 50;
 const MEAN_INTERVAL_MS = 1_000;
 /** Two processes keep two permits 60% busy. */
 const PAYMENT_MS = 600;
-const LAST_RELEASE = new URL('../../../test/locks/redlock/released/0.18.0.mjs', import.meta.url);
 
 type Database = Pick<pg.Pool, 'query'>;
 /** Reads and works, and passes the write to `commit`. */
@@ -29,7 +29,7 @@ type Deposit = (wallet: string, work: Work) => Promise<unknown>;
 const { cell, topology, ports, postgresHost, pattern }: Plan = JSON.parse(process.argv[2]!);
 const nodes = ports.map((port) => ({ host: HOST, port }));
 const pool = new pg.Pool({ host: postgresHost, user: 'postgres', max: 3 });
-const released: { Redlock: typeof Redlock } = await import(LAST_RELEASE.href);
+
 const ignore = () => {};
 const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 const report = (message: Report) => process.send?.(message);
@@ -78,7 +78,7 @@ const CALLS: Record<
   },
   failoverClient: (client, prefix, failoverClient) =>
     withDefaults(new Redlock([client], { prefix, failoverClient })),
-  '0.18': (client, prefix) => withDefaults(new released.Redlock([client], { prefix })),
+  'last release': (client, prefix) => withDefaults(new LAST_RELEASE.Redlock([client], { prefix })),
   'fenced, without the pause': (client, prefix, failoverClient) => {
     const [locks, fence] = [new Redlock([client], { prefix, failoverClient }), pgFence(pool)];
     return (wallet, work) =>

@@ -2,6 +2,4 @@
  * The differences from the last release's record that are intended. Each needs a row in the changelog's table of upgrade
  * steps, unless it was internal. Copy a line from the failure of record.test.ts, and empty the list after a release.
  */
-export const INTENDED_BREAKS: readonly string[] = [
-  'tidelock/redlock value openTelemetry ().span(1).purpose is now required',
-];
+export const INTENDED_BREAKS: readonly string[] = [];

@@ -3,7 +3,8 @@ import { build } from 'esbuild';
 import { luaAsText } from '../../../build/lua-text.ts';
 
 const ENTRY_POINT = `export * from './src/redlock.ts';
-export { Redlock as DropIn, Lock as DropInLock } from './src/node-redlock.ts';`;
+export { Redlock as DropIn, Lock as DropInLock } from './src/node-redlock.ts';
+export { OverlapCheck } from './src/locks/redlock/voting/overlap-check.ts';`;
 
 /** @param checkout the directory with the release's sources */
 export async function bundleLockClient(checkout: string, version: string): Promise<string> {

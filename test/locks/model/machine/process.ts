@@ -15,6 +15,7 @@ import type { RedlockOptions } from '../../../../src/redlock.ts';
 import { MACHINE_HOST } from '../../../../src/test-tools/lab/world/machine.ts';
 import { tagReply, takesTag } from '../../../support/redlock/reply-tag.ts';
 import { ClientMonitor } from '../../invariant/client.ts';
+import { LAST_RELEASE } from '../../redlock/released/index.ts';
 import type { Application, Clock } from './application.ts';
 import type { Input, Output, Request } from './protocol.ts';
 import { createRedlock5, dropInFactory, RedlockApplication } from './redlock-application.ts';
@@ -23,10 +24,12 @@ import { createLocks, OLDER_CLIENTS, type Release, TidelockApplication } from '.
 
 /** Marks the World of a process whose quorums don't compare their lists of servers, which keeps most searches small. */
 const SKIPS_LISTS = Symbol('skips lists');
-const { beforeRound } = OverlapCheck.prototype;
-OverlapCheck.prototype.beforeRound = function (...args) {
-  return !Reflect.get(this.context.settings.world, SKIPS_LISTS) && beforeRound.apply(this, args);
-};
+for (const { prototype } of [OverlapCheck, LAST_RELEASE.OverlapCheck]) {
+  const { beforeRound } = prototype;
+  prototype.beforeRound = function (...args) {
+    return !Reflect.get(this.context.settings.world, SKIPS_LISTS) && beforeRound.apply(this, args);
+  };
+}
 
 /** The wall clock time at which every run starts. */
 export const EPOCH_MS = 1_800_000_000_000;
@@ -281,10 +284,8 @@ export class RunningProcess {
     const { rate, index, comparesLists = false } = this.#setup;
     const monotonicMs = () => this.#monotonicMs();
     const nowMs = () => EPOCH_MS + Math.floor((this.nowMs - this.#hiddenMs.wall) * rate);
-    // tidelock 0.18 asks its host whether to compare lists.
-    const host = { ...MACHINE_HOST, mayMixServerLists: () => comparesLists };
     return {
-      ...{ [HOST_KEY]: host, [SKIPS_LISTS]: !comparesLists },
+      ...{ [HOST_KEY]: MACHINE_HOST, [SKIPS_LISTS]: !comparesLists },
       nowMs,
       nowMicros: () => 1_000 * nowMs() + index,
       monotonicMs,
