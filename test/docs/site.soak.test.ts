@@ -163,7 +163,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser', () => {
 
   it.each([
     ['docs/script-tools/debugger.html', 'SOLDOUT pears'],
-    ['docs/embedded/cli.html', 'set greeting hello'],
+    ['docs/embedded/guide.html', 'set greeting hello'],
   ])('runs the first sample of %s in the embedded playground', async (path, output) => {
     await open(path);
     await page.getByRole('button', { name: 'Run it here' }).first().click();
@@ -204,7 +204,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser', () => {
     sampleCases(
       [
         ['index.html', 'light'],
-        ['docs/embedded/cli.html', 'light'],
+        ['docs/embedded/guide.html', 'light'],
         ['docs/reference/race.html', 'dark'],
         ['docs/picture/run.html', 'dark'],
       ] as const,
