@@ -1,6 +1,6 @@
 /**
  * Shortens a test file in `npm test`. The slow suite also runs every test file that imports this module, with the other cases
- * and the longer searches, so CI runs each case once.
+ * and the longer searches. Its tests that aren't sampled run in both suites.
  */
 import { IS_SOAK, sampleCases } from './effort.ts';
 
